@@ -55,8 +55,8 @@ export type { DiskFault, Link, LinkImpairments } from './core/cluster/cluster.ts
 export type { NodeId } from './core/cluster/node-id.ts';
 export type { Plan, Results } from './core/run/run.ts';
 export type { Validity, Verdict } from './core/verdict/verdict.ts';
-export type { CampaignSummary } from './reports/campaign/campaign-summary.ts';
-export type { Comparison } from './reports/comparison/comparison.ts';
+export type { CampaignSummary } from './core/run/campaign-summary.ts';
+export type { Comparison } from './core/run/comparison.ts';
 export {
   type Command,
   type Leadership,
@@ -142,7 +142,7 @@ export type { DataFiles } from './core/cluster/real-node.ts';
 export type { MembershipHooks } from './systems/custom/faults/administration.ts';
 export type { ExploreOptions } from './explore/explore.ts';
 export type { RequestList, Scenario } from './explore/scenario.ts';
-export type { Exploration } from './reports/exploration/exploration.ts';
+export type { Exploration } from './core/run/exploration.ts';
 export type { ReplayOptions, ReplayResult } from './api/replay/replay.ts';
 export type { RememberOptions, RememberResult } from './api/bugs/remember.ts';
 export type { RememberStep } from './api/bugs/measure-bug.ts';
@@ -192,28 +192,3 @@ export const compare: typeof import('./benchmark/compare/command/compare.ts').co
 
 export const trySystem: typeof import('./api/try/try-system.ts').trySystem = async (call) =>
   (await import('./api/try/try-system.ts')).trySystem(call);
-
-// The former names of renamed exports. They are not documented, but programs that use them keep working.
-export type { RunOptions as RunCall } from './api/run/run.ts';
-export type { CheckOptions as CheckCall } from './api/check/check.ts';
-export type { BenchOptions as BenchCall } from './benchmark/run/bench.ts';
-export type { CampaignOptions as CampaignCall } from './campaign/campaign.ts';
-export type { WorkerOptions as WorkerCall } from './campaign/queue/worker.ts';
-export type { MergeOptions as MergeCall } from './campaign/merge/merge.ts';
-export type { CompareOptions as CompareCall } from './benchmark/compare/command/compare.ts';
-export type { ReplayOptions as ReplayCall } from './api/replay/replay.ts';
-export type { ShrinkOptions as ShrinkCall } from './api/shrink/shrink.ts';
-export type { TryOptions as TryCall } from './api/try/try-system.ts';
-export type { RunResult as FinishedRun } from './api/run/run-result.ts';
-export type { BenchResult as FinishedBench } from './benchmark/run/bench.ts';
-export type { CheckResult as Checked } from './api/check/check.ts';
-export type { CompareResult as Compared } from './benchmark/compare/command/compare.ts';
-export type { ReplayResult as Replayed } from './api/replay/replay.ts';
-export type { TryResult as TriedOut } from './api/try/try-system.ts';
-export type { WorkerResult as Worked } from './campaign/queue/worker.ts';
-export type { ProgressOptions as Watching } from './api/progress-options.ts';
-export type { NemesisContext as Struck } from './systems/custom/faults/nemesis-context.ts';
-export type { ConcurrencyOptions as Crew } from './core/concurrent/for-each-concurrent.ts';
-export { forEachConcurrent as shareOut } from './core/concurrent/for-each-concurrent.ts';
-export { DefiniteFailure as NotDone } from './core/history/definite-failure.ts';
-export { trySystem as tryOut };

@@ -8,7 +8,6 @@ export default {
     'scripts/perf/command/parse-lines.ts',
     'scripts/perf/compare/*.ts',
     'scripts/docs/schema-types.ts',
-    'scripts/docs/schema-types.ts',
     'docker/images/build.ts',
     'cli/testing/install.ts',
     '.ci/{reporter,skip-reporter,summarize}.js',

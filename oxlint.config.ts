@@ -6,10 +6,11 @@ const outside = [
   'core/cluster/incarnation-start.ts',
   'core/host/go-build.ts',
   'core/host/go-command.ts',
-  'core/host/handover.ts',
+  'core/host/host-exchange.ts',
   'core/host/open-file.ts',
   'core/host/platform.ts',
   'core/host/strip-types.ts',
+  'core/host/text-file.ts',
   'core/host/watchdog.ts',
   'systems/',
   'checkers/linearizability/workers.ts',
@@ -75,6 +76,31 @@ const platformFacts = [
   `Literal[value=${kernelPath}]`,
   `TemplateLiteral[quasis.0.value.raw=${kernelPath}]`,
 ];
+
+const hostAccess = [
+  ...platformFacts.map((selector) => ({
+    selector,
+    message: 'Ask core/host/platform.ts, so that a test can choose the platform.',
+  })),
+  {
+    selector: "ImportDeclaration[source.value='node:fs/promises'] [imported.name='open']",
+    message: 'Use openFile of core/host/open-file.ts, which also works with Yarn.',
+  },
+];
+
+// Only the session and the wrappers of worlds start a world.
+const worldStarters = [
+  'runner/session.ts',
+  'api/run/{local-fallback,node-data}.ts',
+  'api/worlds/worlds.ts',
+];
+const worldStart = {
+  selector:
+    "MemberExpression[property.name='start']:matches([object.name=/world$/i], [object.property.name=/world$/i], [object.callee.name=/world$/i])",
+  message: 'Use openSession of runner/session.ts, so that every command watches its nodes alike.',
+};
+
+const outsideProduct = ['scripts/**', 'examples/**', '**/*.test.ts', '**/testing/**'];
 
 // The strict and stylistic rules of typescript-eslint. The second list needs type information.
 const syntaxRules = [
@@ -256,26 +282,12 @@ export default defineConfig({
     },
     {
       files: ['**/*.ts'],
-      excludeFiles: [
-        'core/host/{platform,open-file}.ts',
-        'scripts/**',
-        'examples/**',
-        '**/*.test.ts',
-        '**/testing/**',
-      ],
-      rules: {
-        'eslint-js/no-restricted-syntax': [
-          'error',
-          ...platformFacts.map((selector) => ({
-            selector,
-            message: 'Ask core/host/platform.ts, so that a test can choose the platform.',
-          })),
-          {
-            selector: "ImportDeclaration[source.value='node:fs/promises'] [imported.name='open']",
-            message: 'Use openFile of core/host/open-file.ts, which also works with Yarn.',
-          },
-        ],
-      },
+      excludeFiles: ['core/host/{platform,open-file}.ts', ...outsideProduct],
+      rules: { 'eslint-js/no-restricted-syntax': ['error', ...hostAccess, worldStart] },
+    },
+    {
+      files: worldStarters,
+      rules: { 'eslint-js/no-restricted-syntax': ['error', ...hostAccess] },
     },
     { files: inPages, rules: { 'no-restricted-globals': 'off' } },
     {

@@ -78,7 +78,9 @@ const expectations = [
     tests: [
       'api/owner.test.ts',
       'docker/images/debian.test.ts',
-      'systems/custom/compose/compose-file.test.ts',
+      'systems/custom/compose/',
+      'Compose file',
+      'prefers a Compose cluster',
       'worlds/local/cpu-control.test.ts',
       'worlds/local/namespaces/support.test.ts',
       'worlds/local/network-mode.test.ts',

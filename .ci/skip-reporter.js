@@ -10,6 +10,7 @@ const requirements = [
   [/^docker\/images\/debian|^worlds\/(local\/(cpu-control|ports)|kubernetes\/relay)/, 'Linux'],
   [/^worlds\/local\/wall-clock/, 'Linux on x86-64'],
   [/^worlds\/local\/proxy-bypass/, 'lsof'],
+  [/^systems\/custom\/compose|^cli\/init\/generate/, 'Docker Compose 2 or newer'],
   [/\.browser\./, 'Chromium'],
   [
     /\/go\b|^api\/run\/(findings|timeline)\.long/,

@@ -12,7 +12,7 @@ import { defaultStateDir } from '../worlds/local/state-directory.ts';
 /**
  * Identifies this process as the owner of resources: `HOST:PID:START:PID_NAMESPACE:MACHINE_ID`. Process
  * IDs are reused, containers with one host name each have their own, and a host name may change. The
- * last two fields may be empty, and older versions of dtest omit them.
+ * last two fields may be empty or absent.
  */
 export function ownerMark(): string {
   const start = readStartTime(process.pid) ?? 'unknown';

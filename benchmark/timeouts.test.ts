@@ -1,5 +1,5 @@
 // Timeouts in the figures that decide `run`, `bench` and `compare`.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { OpEvent } from '../core/history/event.ts';
 import { historyOf } from '../core/history/history.ts';
@@ -8,7 +8,7 @@ import type { Run, RunStats } from '../core/run/run.ts';
 import { tries } from '../core/testing/tries.ts';
 import { summarizeCells } from '../reports/benchmark/cells.ts';
 import { buildBenchTable } from '../reports/benchmark/metrics-table.ts';
-import type { Comparison } from '../reports/comparison/comparison.ts';
+import type { Comparison } from '../core/run/comparison.ts';
 import { formatComparison } from '../reports/comparison/text.ts';
 import { formatMeasured } from '../reports/format.ts';
 import { formatTextTable } from '../reports/table.ts';
@@ -23,6 +23,7 @@ import { parseGates } from './compare/gate.ts';
 import { sampleBench } from './compare/testing/sample-bench.ts';
 import { encodeLatencies, measurePeriod } from './load/metrics/measurement.ts';
 import { evaluateObjective } from './run/objective.ts';
+import { upgradeBench } from './run/read-bench.ts';
 
 const timeoutMs = 2000;
 const durationMs = 4000;
@@ -141,11 +142,11 @@ describe('making some requests slower, up to a timeout, never improves', () => {
     ],
   ] satisfies [string, (times: Times, limit: ReturnType<typeof parseThreshold>) => boolean][])(
     '%s',
-    (_, isMet) => {
+    async (_, isMet) => {
       const property = fc.property(slowdown, threshold, ({ faster, slower }, limit) => {
         expect(Number(isMet(slower, limit))).toBeLessThanOrEqual(Number(isMet(faster, limit)));
       });
-      fc.assert(property, { numRuns: tries(1000) });
+      await fc.assert(property, { numRuns: tries(1000) });
     },
   );
 
@@ -160,7 +161,7 @@ describe('making some requests slower, up to a timeout, never improves', () => {
       (baseline: Times, candidate: Times, gate: string) =>
         compareRepeatedRuns(createRun(baseline), createRun(candidate), gate),
     ],
-  ])('%s', (_, compare) => {
+  ])('%s', async (_, compare) => {
     const baselines = fc.array(time, { minLength: 3, maxLength: 30 });
     const property = fc.property(
       baselines,
@@ -177,7 +178,7 @@ describe('making some requests slower, up to a timeout, never improves', () => {
         expect(after!.rank).toBeGreaterThanOrEqual(before!.rank);
       },
     );
-    fc.assert(property, { numRuns: tries(250) });
+    await fc.assert(property, { numRuns: tries(250) });
   });
 });
 
@@ -211,7 +212,7 @@ describe('a percentile among the timeouts', () => {
   it('is also found in results that saved only the number of timeouts', () => {
     const bench = createBench(withTail(1200), hanging);
     const rounds = bench.rounds.map(({ timeouts: _, lateLatencies: _late, ...round }) => round);
-    expect(compareBench({ ...bench, rounds }, 'p99>+10%').exitCode).toBe(3);
+    expect(compareBench(upgradeBench({ ...bench, rounds }), 'p99>+10%').exitCode).toBe(3);
     const run = createRun(hanging);
     const { withTimeouts: _, ...stats }: RunStats = run.results.stats;
     const older = { ...run, results: { ...run.results, stats } };

@@ -1,11 +1,6 @@
 import { toFlagName } from '../api/options/accept.ts';
-import {
-  type Expansion,
-  type PlanningProgress,
-  createAxis,
-  createSettingAxis,
-  expandCombinations,
-} from './combinations.ts';
+import { type Expansion, createAxis, createSettingAxis, expandCombinations } from './expand.ts';
+import type { PlanningProgress } from './plan-choice.ts';
 import { type CampaignChoices, campaignPlanOptions, variedNames } from './options.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
 
@@ -30,6 +25,7 @@ export function planCombinations(
       }),
     ],
     progress,
+    options.configured,
   );
 }
 

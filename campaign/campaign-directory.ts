@@ -2,16 +2,18 @@ import { existsSync } from 'node:fs';
 import { readdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { splitLines } from '../histories/formats/lines.ts';
+import { assertNotInUse } from '../api/directory-owner.ts';
+import { type Journal, openJournal } from '../results/journal.ts';
 import { textChunks } from '../results/lines.ts';
-import { isLink, readJson, writeJson } from '../results/run-directory.ts';
+import { isLink, writeJson } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
-import { UsageError, throwUsageError } from '../core/failure.ts';
-import { quoteSavedCommand } from '../api/saved-data/saved-command.ts';
+import { UsageError, messageOf } from '../core/failure.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
 import type { RegressionLine } from './bugs/regressions.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import type { ResultLine } from './result-line.ts';
 import { detectKind, isFile, rejectOtherKind, resultKinds } from '../results/kinds.ts';
+import { readCampaignPlan, toRegressionLine, toResultLine } from './read-campaign.ts';
 
 export const campaignFile = resultKinds.campaign.marker;
 export const resultsFile = 'results.jsonl';
@@ -50,7 +52,7 @@ export interface SavedCampaign {
  */
 export async function openCampaign(store: string, text: string): Promise<SavedCampaign> {
   const path = await findCampaign(store, text);
-  const plan = validatePlan(await readJson(join(path, campaignFile)).catch(throwUsageError), path);
+  const plan = await readCampaignPlan(path);
   const results = join(path, resultsFile);
   const saved = join(path, savedFile);
   const regressions = join(path, regressionsFile);
@@ -61,9 +63,45 @@ export async function openCampaign(store: string, text: string): Promise<SavedCa
   return {
     path,
     plan,
-    lines: readJsonLines(results) as Iterable<ResultLine>,
-    saved: readJsonLines(saved) as Iterable<SavedLine>,
-    regressions: readJsonLines(regressions) as Iterable<RegressionLine>,
+    lines: readJsonLines(results, toResultLine),
+    saved: readJsonLines(saved, (line) => line as SavedLine),
+    regressions: readJsonLines(regressions, toRegressionLine),
+  };
+}
+
+/** Like `openCampaign`, but throws `UsageError` if the campaign is still running. */
+export async function openEndedCampaign(store: string, text: string): Promise<SavedCampaign> {
+  const path = await findCampaign(store, text);
+  await assertNotInUse(path);
+  return openCampaign(store, path);
+}
+
+/**
+ * Opens a file of results for appending. A campaign has them in memory too, and must give its verdict on a
+ * full disk, so the first failure to write is added to `problems`, and none is thrown.
+ */
+export async function openCampaignJournal<Line>(
+  path: string,
+  problems: string[],
+): Promise<Journal<Line>> {
+  let hasFailed = false;
+  const report = (error: unknown): undefined => {
+    const cause = error instanceof Error ? (error.cause ?? error) : error;
+    if (!hasFailed) problems.push(`${path} could not be written: ${messageOf(cause)}`);
+    hasFailed = true;
+  };
+  const journal = await openJournal<Line>(path, { append: true }).catch(report);
+  return {
+    append(line) {
+      try {
+        journal?.append(line);
+      } catch (error) {
+        report(error);
+      }
+    },
+    flush: async () => await journal?.flush().catch(report),
+    [Symbol.asyncDispose]: async () =>
+      await journal?.[Symbol.asyncDispose]().then(undefined, report),
   };
 }
 
@@ -89,17 +127,6 @@ async function findNewest(directory: string): Promise<string | undefined> {
   return newest === undefined ? undefined : join(directory, newest);
 }
 
-function validatePlan(value: unknown, path: string): CampaignPlan {
-  const plan = value as Partial<CampaignPlan> | null;
-  const isPlan = typeof plan?.seeds === 'string' && Array.isArray(plan.combinations);
-  if (plan?.schema === 1 && isPlan) {
-    return { ...(plan as CampaignPlan), command: quoteSavedCommand(plan.command) };
-  }
-  throw new UsageError(
-    `expected a ${campaignFile} of schema 1 in ${path}, got something else; was it written by a newer dtest?`,
-  );
-}
-
 /** Removes an incomplete last line, which is left if dtest was killed. */
 async function truncateTornLine(path: string): Promise<void> {
   if (!existsSync(path)) return;
@@ -114,10 +141,10 @@ async function truncateTornLine(path: string): Promise<void> {
 }
 
 /** Yields the parsed value of every line of a JSON Lines file. */
-function* readJsonLines(path: string): Generator {
+function* readJsonLines<Line>(path: string, convert: (parsed: unknown) => Line): Generator<Line> {
   if (!existsSync(path)) return;
   for (const { text, number } of splitLines(textChunks(path), path)) {
-    yield parseLine(text, `${path}:${number}`);
+    yield convert(parseLine(text, `${path}:${number}`));
   }
 }
 

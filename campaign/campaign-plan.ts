@@ -7,9 +7,7 @@ import { maskData } from '../core/secrets/mask.ts';
 
 /** The definition of a campaign, as stored in `campaign.json`. */
 export interface CampaignPlan {
-  readonly schema: 1;
-  /** Absent in campaigns of versions that had no recovery check. */
-  readonly hasRecoveryCheck?: true;
+  readonly schema: 2;
   readonly dtest: string;
   readonly node: string;
   readonly startedAt: string;
@@ -30,9 +28,11 @@ export function isOfThisVersion({ dtest }: CampaignPlan): boolean {
 /** Returns the flags and settings of a combination as a map from name to value. */
 export function parseCombinationFlags({ words }: Combination): ReadonlyMap<string, string> {
   const pairs = new Map<string, string>();
-  for (let at = 0; at + 1 < words.length; at += 2) {
-    const [flag = '', value = ''] = words.slice(at, at + 2);
-    if (flag !== '--set') pairs.set(flag.slice(2), value);
+  for (let at = 0; at < words.length; at++) {
+    const [flag = '', ...joined] = String(words[at]).slice('--'.length).split('=');
+    const hasNext = joined.length === 0 && words[at + 1]?.startsWith('--') === false;
+    const value = hasNext ? String(words[++at]) : joined.join('=');
+    if (flag !== 'set') pairs.set(flag, value);
     else pairs.set(value.slice(0, value.indexOf('=')), value.slice(value.indexOf('=') + 1));
   }
   return pairs;

@@ -74,7 +74,7 @@ describe('campaign', () => {
       seeds: '1..3',
       save: 0,
     });
-    const { bugs = [] } = await campaign({ resume: path, workers: 1, save: 1, store });
+    const { bugs } = await campaign({ resume: path, workers: 1, save: 1, store });
     const { example } = bugs.find((bug) => bug.example?.bugNumber === 1)!;
     expect(realpathSync(join(store, 'latest'))).toBe(realpathSync(example!.path!));
   });

@@ -1,6 +1,8 @@
-import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../core/run/campaign-summary.ts';
 import { validateOptions, toPropertyName } from '../api/options/accept.ts';
 import type { Given } from '../core/options/option.ts';
+import type { TestFlags } from '../api/plan/options.ts';
+import { claimDirectory } from '../api/directory-owner.ts';
 import { campaignOptions } from './options.ts';
 import { prepareCampaign } from './request.ts';
 import { type CampaignListener, simulateSeeds } from './simulate-seeds.ts';
@@ -15,10 +17,19 @@ export interface CampaignOptions extends Given<typeof campaignOptions>, Campaign
  * need more than a few seconds; `resume` continues from there. Rejects on an invalid option or a harness error, but not when runs fail.
  */
 export async function campaign(call: CampaignOptions = {}): Promise<CampaignSummary> {
+  return runCampaign(call, {});
+}
+
+/** Like `campaign`, but also takes the project's configuration. */
+export async function runCampaign(
+  call: CampaignOptions,
+  configured: TestFlags,
+): Promise<CampaignSummary> {
   const { signal, onProgress, onNote, onTasks, ...given } = call;
   const options = validateOptions(campaignOptions, given);
   const specified = Object.entries(given).filter(([, value]) => value !== undefined);
   const names = new Set(specified.map(([name]) => toPropertyName(name)));
-  const request = await prepareCampaign(options, names, { signal, onNote });
-  return writeSummary(await simulateSeeds(request, { signal, onProgress, onNote, onTasks }));
+  const request = await prepareCampaign({ ...options, configured }, names, { signal, onNote });
+  await using _claim = await claimDirectory(request.path);
+  return await writeSummary(await simulateSeeds(request, { signal, onProgress, onNote, onTasks }));
 }

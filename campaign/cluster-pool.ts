@@ -3,7 +3,7 @@ import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
 import type { Plan } from '../core/run/run.ts';
 import { classifyFailure } from '../diagnosis/failure-kind.ts';
 import { loadParts } from '../api/registry/parts.ts';
-import { BrokenOff, executeRun } from '../api/run/saved-run.ts';
+import { RunAborted, executeRun } from '../api/run/saved-run.ts';
 import { loadWorld } from '../api/worlds/worlds.ts';
 import { type Digest, createHarnessErrorDigest, createDigest } from './digest.ts';
 import { type RunPool, createUnsaved } from './simulator-pool.ts';
@@ -69,7 +69,7 @@ export async function runOnCluster(
       saved: { path: directory.path, failure, problems },
     };
   } catch (error) {
-    const path = error instanceof BrokenOff ? error.path : null;
+    const path = error instanceof RunAborted ? error.path : null;
     return {
       digest: createHarnessErrorDigest(error),
       saved: { path, failure: null, problems: [] },

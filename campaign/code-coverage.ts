@@ -1,7 +1,7 @@
 // Turns the blocks that a campaign's Go programs have run into its summary and a cover profile.
 import { join } from 'node:path';
 import type { CodeFunction } from '../core/simulation/code-coverage.ts';
-import type { CampaignSummary, CodeCoverageSummary } from '../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary, CodeCoverageSummary } from '../core/run/campaign-summary.ts';
 import { coverProfileFile } from '../reports/campaign/code-coverage.ts';
 import { readJson, tryWriteArtifacts } from '../results/run-directory.ts';
 import type { Planner } from './combinations.ts';

@@ -4,13 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../core/failure.ts';
 import { describeVariedOptions } from './campaign-plan.ts';
-import {
-  type Axis,
-  createAxis,
-  expandCombinations,
-  createPlanner,
-  createSettingAxis,
-} from './combinations.ts';
+import { createPlanner } from './combinations.ts';
+import { type Axis, createAxis, createSettingAxis, expandCombinations } from './expand.ts';
 
 const raft = createAxis('system', ['raft']);
 

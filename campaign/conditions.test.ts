@@ -2,13 +2,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readPackageJson } from '../api/package-root.ts';
-import { simulate } from '../api/plan/simulate.ts';
+import { simulate } from '../api/evaluate/simulate.ts';
 import { getBundledParts } from '../api/registry/parts.ts';
 import { planBundled } from '../api/testing/plans.ts';
 import { noPhaseFinished } from '../runner/phases/outcomes.ts';
 import { evaluateRun } from '../runner/verdict/evaluate.ts';
 import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
-import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../core/run/campaign-summary.ts';
 import { renderCampaignJunit } from '../reports/campaign/junit.ts';
 import { formatCampaign } from '../reports/campaign/text.ts';
 import { createCampaignDirectory } from './campaign-directory.ts';
@@ -68,7 +68,7 @@ async function save(
   summary?: Partial<CampaignSummary>,
 ): Promise<string> {
   const path = await createCampaignDirectory(store, {
-    schema: 1,
+    schema: 2,
     dtest: readPackageJson().version,
     node: '24',
     startedAt: new Date().toISOString(),
@@ -107,6 +107,11 @@ const withoutEvidence: Readonly<Record<string, readonly [Digest[], string, strin
   'every-run-was-complete': [[passed, passed, incomplete], 'unknown', 'left a doubt'],
   'every-seed-ran': [[passed, passed], 'unknown', 'only 2 of 3 runs'],
   'every-combination-passed': [[weak, weak, weak], 'unknown', 'was conclusive'],
+  'everything-was-tried': [
+    [passed, passed, { ...weak, tried: ['fault kill'] }],
+    'unknown',
+    'not tried: kill',
+  ],
   'most-runs-conclusive': [[passed, weak, weak], 'unknown', '2 of 3 runs were inconclusive'],
 };
 
@@ -117,7 +122,9 @@ it.each(campaignConditions.filter(({ id }) => !ofBugFiles.includes(id)))(
   'a campaign is not valid without $id',
   async ({ id }) => {
     const [digests, valid, reason] = withoutEvidence[id]!;
-    const summary = await merge({ folders: [await save(digests)], store });
+    const obligations = [{ kind: 'fault', name: 'kill', isRequired: true }] as const;
+    const combinations = [{ workload: 'register', words: ['--swarm', 'wide'], obligations }];
+    const summary = await merge({ folders: [await save(digests, { combinations })], store });
     expectInEveryOutput(summary, valid);
     expect(summary.reason).toContain(reason);
   },

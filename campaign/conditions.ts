@@ -7,8 +7,13 @@ import {
   violated,
 } from '../core/verdict/decision.ts';
 import { labelFailureKind } from '../core/protocol/display-labels.ts';
-import { type BugStatus, type BugSummary, isPassed } from '../reports/campaign/bug-summary.ts';
-import { type CampaignSummary, countConclusiveRuns } from '../reports/campaign/campaign-summary.ts';
+import { type BugStatus, type BugSummary, isPassed } from '../core/run/bug-summary.ts';
+import {
+  type CampaignSummary,
+  countConclusiveRuns,
+  countSpoiledRuns,
+} from '../core/run/campaign-summary.ts';
+import { describeUntried } from '../reports/campaign/untried.ts';
 import { describeCombination } from '../reports/campaign/tables.ts';
 import { count, plural } from '../reports/format.ts';
 import { workFinished } from '../runner/verdict/shared-conditions.ts';
@@ -25,6 +30,8 @@ export interface CampaignFacts extends Pick<
   | 'unappliedFiles'
   | 'failures'
   | 'unknowns'
+  | 'obligations'
+  | 'shard'
 > {
   readonly gaps: Readonly<Record<Gap, number>>;
   /** The causes of the doubts that decided runs. */
@@ -37,7 +44,7 @@ export interface CampaignFacts extends Pick<
 export const campaignConditions: readonly Condition<CampaignFacts>[] = [
   {
     id: 'no-run-failed',
-    assess({ bugs = [], outcomes, combinations, done }) {
+    assess({ bugs, outcomes, combinations, done }) {
       const known = combinations.reduce((sum, { knownRuns = 0 }) => sum + knownRuns, 0);
       const failed = outcomes.invalid + outcomes.crashed - known;
       const found = bugs.filter(({ status }) => status === 'new' || status === 'returned');
@@ -49,7 +56,7 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
   },
   {
     id: 'no-known-bug-grew',
-    assess({ bugs = [] }) {
+    assess({ bugs }) {
       const { title, frequency } = bugs.find(({ status }) => status === 'more-frequent') ?? {};
       if (frequency === undefined) return met;
       const { before, now } = frequency;
@@ -66,7 +73,7 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
           `${path} was not applied, because ${reason}; set its field "system" to the new name, or delete the file`,
       ),
   ),
-  requireEvidence('fixed-bugs-were-tried', ({ bugs = [] }) =>
+  requireEvidence('fixed-bugs-were-tried', ({ bugs }) =>
     bugs.flatMap(({ title, regression }) =>
       regression === undefined || isPassed(regression)
         ? []
@@ -112,21 +119,38 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
       );
       if (untested === undefined) return met;
       const why =
-        untested.done === 0 ? 'none was run' : labelFailureKind(unknowns[0]?.kind ?? 'all failed');
+        untested.done === 0
+          ? 'none was run'
+          : explainInconclusive([untested], unknowns[0]?.kind ?? 'all failed');
       return notEstablished(`no run of ${describeCombination(untested)} was conclusive (${why})`);
     },
   },
   {
     id: 'most-runs-conclusive',
     assess({ outcomes, combinations, done, unknowns }) {
-      const inconclusive = outcomes.unknown - countKnownDoubtRuns(combinations);
+      const inconclusive =
+        outcomes.unknown - countKnownDoubtRuns(combinations) + countSpoiledRuns(combinations);
       if (2 * inconclusive <= done) return met;
       return notEstablished(
-        `${count(inconclusive)} of ${plural(done, 'run')} were inconclusive (${labelFailureKind(unknowns[0]?.kind ?? 'no reason saved')})`,
+        `${count(inconclusive)} of ${plural(done, 'run')} were inconclusive (${explainInconclusive(combinations, unknowns[0]?.kind ?? 'no reason saved')})`,
       );
     },
   },
+  // A shard has only some of the seeds, so `merge` decides this.
+  requireEvidence('everything-was-tried', ({ obligations = [], shard }) => {
+    const missing = describeUntried(obligations, ({ isRequired }) => isRequired);
+    return missing.length === 0 || shard !== undefined ? [] : [`not tried: ${missing.join('; ')}`];
+  }),
 ];
+
+/** `kind` is the most common reason of the unknown runs. */
+function explainInconclusive(combinations: CampaignFacts['combinations'], kind: string): string {
+  const spoiled = countSpoiledRuns(combinations);
+  const unknown = combinations.reduce((sum, { outcomes }) => sum + outcomes.unknown, 0);
+  if (spoiled === 0 || spoiled < unknown - countKnownDoubtRuns(combinations))
+    return labelFailureKind(kind);
+  return `a known bug may have hidden another in ${count(spoiled)}; fix it, or leave out its faults`;
+}
 
 export function countKnownDoubtRuns(combinations: CampaignFacts['combinations']): number {
   return combinations.reduce((sum, { knownDoubtRuns = 0 }) => sum + knownDoubtRuns, 0);

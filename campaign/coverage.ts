@@ -1,5 +1,5 @@
 import { formatCoveragePoint } from '../core/protocol/coverage-point.ts';
-import type { CoverageSummary } from '../reports/campaign/campaign-summary.ts';
+import type { CoverageSummary } from '../core/run/campaign-summary.ts';
 import type { Planner } from './combinations.ts';
 import type { Tally } from './tally.ts';
 

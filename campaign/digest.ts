@@ -5,9 +5,9 @@ import type { Topology } from '../core/system/roles.ts';
 import type { Results } from '../core/run/run.ts';
 import { formatFinding } from '../core/verdict/finding.ts';
 import { listOtherFindings, listOwnWarnings } from '../reports/findings.ts';
-import type { FindingGroup, Outcome } from '../reports/campaign/campaign-summary.ts';
+import type { FindingGroup, Outcome } from '../core/run/campaign-summary.ts';
 import { createNodeNamer, nameNodesInData } from '../reports/node-names.ts';
-import { listFaultWindows } from '../runner/faults/fault-windows.ts';
+import { type RunEvidence, digestRecord } from './run-evidence.ts';
 import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
 import {
   classifyException,
@@ -38,7 +38,7 @@ export interface Remark extends Pick<FindingGroup, 'status' | 'kind' | 'excuse'>
 }
 
 /** A summary of one run, small enough to keep for a million runs. */
-export interface Digest {
+export interface Digest extends RunEvidence {
   readonly outcome: Outcome;
   /** Absent if the run has a verdict, or merely proved too little. */
   readonly gap?: Gap;
@@ -46,9 +46,9 @@ export interface Digest {
   readonly kind?: string;
   /** The full reason why the run is not valid. */
   readonly reason?: string;
-  /** The bugs of a failed run, earliest first. Absent in older results, and if the run was aborted. */
+  /** The bugs of a failed run, earliest first. Absent if they were not recorded, as for an aborted run. */
   readonly bugs?: readonly DigestBug[];
-  /** Its doubts that a project can remember. Absent if there are none, and in older results. */
+  /** Its doubts that a project can remember. Absent if there are none. */
   readonly doubts?: readonly DigestBug[];
   /** Set if a failed run still went through its plan and all of its checks. */
   readonly isCheckedInFull?: true;
@@ -60,15 +60,17 @@ export interface Digest {
   readonly fail: number;
   readonly info: number;
   /**
-   * The `fail` operations that were regular responses, such as a cas mismatch. Absent in older
-   * results.
+   * The `fail` operations that were regular responses, such as a cas mismatch. Absent if they
+   * were not counted.
    */
   readonly mismatch?: number;
   /** Number of operations invoked up to the violation. */
   readonly toViolation?: number;
-  /** By fault: how many were injected, and how many of those had an effect (`bit`). */
-  readonly faults: Readonly<Record<string, { readonly injected: number; readonly bit: number }>>;
-  /** See `Exercised`. Both are absent in older results. */
+  /** By fault: how many were injected, and how many of those had an effect. */
+  readonly faults: Readonly<
+    Record<string, { readonly injected: number; readonly effective: number }>
+  >;
+  /** See `Exercised`. */
   readonly longestRecovery?: LongestRecovery;
   readonly waived?: readonly Waiver[];
   readonly virtualMs: number;
@@ -114,9 +116,12 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
   const { counts } = results.stats;
   const topology = ended.plan ?? { nodes: 0 };
   const nameNodes = createNodeNamer(topology);
-  const faults = results.faults.map(({ fault, injected, bit }) => [fault, { injected, bit }]);
+  const faults = results.faults.map(({ fault, injected, effective }) => [
+    fault,
+    { injected, effective },
+  ]);
   const otherFindings = listRemarks(ended, nameNodes);
-  const { longestRecovery, waived } = results.exercised ?? {};
+  const { longestRecovery, waived, obligations = [] } = results.exercised ?? {};
   const format = (text: string): string => truncateReason(nameNodes(text));
   const doubts = digestBugs(listDoubts(results), history, format);
   const metrics = {
@@ -127,6 +132,7 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
     faults: Object.fromEntries(faults) as Digest['faults'],
     ...(longestRecovery && { longestRecovery: nameNodesInData(longestRecovery, topology) }),
     ...(waived && { waived }),
+    ...nameNodesInData(digestRecord(obligations), topology),
     virtualMs: Math.round(virtualNs / 1e6),
     events,
     ...(reached === undefined ? {} : { reached }),
@@ -192,26 +198,12 @@ function listRemarks(ended: CompletedRun, nameNodes: (text: string) => string): 
     kind: `${classifyReason(summary)}${log[0] === undefined ? '' : `: ${classifyLogLine(log[0])}`}`,
     reason: [summary, ...log.slice(0, 1)].join(': '),
   }));
-  const kinds = Map.groupBy(
-    [...findings, ...warnings, ...listFailedFaults(ended)],
-    ({ status, kind, excuse }: Remark) => [status, kind, excuse].join(' '),
+  const kinds = Map.groupBy([...findings, ...warnings], ({ status, kind, excuse }: Remark) =>
+    [status, kind, excuse].join(' '),
   );
   return [...kinds.values()]
     .flatMap((group) => group.slice(0, 1))
     .map((each) => ({ ...each, reason: truncateReason(nameNodes(each.reason)) }));
-}
-
-/** A hook with a mistake would otherwise go unnoticed, because the other faults make its runs valid. */
-function listFailedFaults({ results, history }: CompletedRun): Remark[] {
-  const neverInjected = results.faults.filter(
-    ({ injected, failed }) => injected === 0 && failed > 0,
-  );
-  return neverInjected.flatMap(({ fault }) => {
-    const { error } =
-      listFaultWindows(history).find((each) => each.fault === fault && each.error) ?? {};
-    const kind = `the fault ${fault} could not be injected`;
-    return error === undefined ? [] : { status: 'warning', kind, reason: `${kind}: ${error}` };
-  });
 }
 
 const emptyMetrics = { ok: 0, fail: 0, info: 0, faults: {}, virtualMs: 0, events: 0 } as const;

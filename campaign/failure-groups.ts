@@ -1,4 +1,4 @@
-import type { FindingGroup, Group, Outcome } from '../reports/campaign/campaign-summary.ts';
+import type { FindingGroup, Group, Outcome } from '../core/run/campaign-summary.ts';
 import type { Remark } from './digest.ts';
 import { type ResultLine, countOperations } from './result-line.ts';
 

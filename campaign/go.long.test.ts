@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { simulate } from '../api/plan/simulate.ts';
+import { simulate } from '../api/evaluate/simulate.ts';
 import { createRunRequest } from '../api/run/run.ts';
 import { isLinux } from '../core/host/platform.ts';
 import { isInstalled } from '../core/testing/programs.ts';
@@ -20,6 +20,7 @@ beforeAll(() => {
     export default defineSystem({
       name: 'durable', go: '.', cwd: ${JSON.stringify(cwd)}, nodes: 1, fixedPorts: true,
       settings: { method: 'overwrite' },
+      valueSizes: [], // The store keeps only 16 bytes of a value.
       command: ({ program, settings }) => [program, settings.method],
       client: http({ read: 'GET /{key}', write: 'PUT /{key}/{value}', cas: 'POST /{key}/{from}/{to}' }),
     });`,
@@ -138,21 +139,19 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     const path = join(store, 'counted.system.mts');
     const starts = join(store, 'starts.txt');
     const hook = `setup: () => process.getBuiltinModule('fs').appendFileSync(${JSON.stringify(starts)}, '.'), `;
-    writeFileSync(
-      path,
-      readFileSync(system, 'utf8').replace('nodes:', `${hook}valueSizes: [], nodes:`),
-    );
+    writeFileSync(path, readFileSync(system, 'utf8').replace('nodes:', `${hook}nodes:`));
     const options = { ...losing, systems: path, seeds: '1..3' };
-    const { failures, bugs, problems } = await campaign(options);
-    expect([failures.length, bugs?.length]).toEqual([1, 1]);
-    expect(problems).toEqual([
-      expect.stringMatching(/^not tried: data races .*GOFLAGS=-race dtest run/),
-    ]);
+    const { failures, bugs, problems, obligations = [] } = await campaign(options);
+    expect([failures.length, bugs.length]).toEqual([1, 1]);
+    expect(problems).toEqual([]);
+    expect(obligations.find(({ name }) => name === 'data races')?.reason).toContain(
+      'GOFLAGS=-race dtest run',
+    );
     expect(failures[0]!.count).toBeGreaterThan(1);
     const saved = failures[0]!.examples.flatMap((example) => example.path ?? []);
     expect(saved).toHaveLength(1);
     expect(readFileSync(join(saved[0]!, 'timeline.log'), 'utf8')).toContain('lost power');
-    const { experiment, calls } = bugs![0]!;
+    const { experiment, calls } = bugs[0]!;
     expect(calls).toHaveLength(1);
     // The measurement, three seeds and one repetition; the experiment; one run for the call's stack.
     expect(readFileSync(starts, 'utf8')).toHaveLength(5 + experiment!.runs + 1);

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Completed, Option, Options, SeveralOption } from '../core/options/option.ts';
 import { storeOption } from '../api/options/store.ts';
-import { runOptions } from '../api/plan/options.ts';
+import { type TestFlags, runOptions } from '../api/plan/options.ts';
 import { trustValuesOption } from '../api/saved-data/trust-option.ts';
 import { queueOption } from './queue/queue-url.ts';
 
@@ -53,7 +53,7 @@ export const campaignPlanOptions = {
     group: 'System',
     valueName: 'NAMES',
     description:
-      'Systems under test, comma-separated, or all. The system in dtest.config.ts replaces the default.',
+      "Systems under test, comma-separated, or all. The project's own system replaces the default. Also --system.",
   },
   workloads: {
     kind: 'several',
@@ -61,7 +61,7 @@ export const campaignPlanOptions = {
     group: 'Workload',
     valueName: 'NAMES',
     description:
-      'Workloads, comma-separated, or all. Default: in the simulator, up to three that exercise the mechanism of a bundled system; otherwise the first that the system supports. The simulator prefers kv-cas to register, and gives some seeds of a program to workloads for the other operations of its client.',
+      'Workloads, comma-separated, or all. Default: in the simulator, up to three that exercise the mechanism of a bundled system; otherwise the first that the system supports. The simulator prefers kv-cas to register, and gives some seeds of a program to workloads for the other operations of its client. Also --workload.',
   },
   nemesis: {
     kind: 'several',
@@ -170,4 +170,7 @@ export const campaignOptions = {
 } as const satisfies Options;
 
 /** The campaign options with defaults applied. */
-export type CampaignChoices = Completed<typeof campaignOptions>;
+export type CampaignChoices = Completed<typeof campaignOptions> & {
+  /** The project's options of the system and its guarantee, which the campaign's own override. */
+  readonly configured?: TestFlags;
+};

@@ -3,7 +3,7 @@ import type {
   CampaignSummary,
   RecoverySummary,
   WaiverSummary,
-} from '../reports/campaign/campaign-summary.ts';
+} from '../core/run/campaign-summary.ts';
 import type { ResultLine } from './result-line.ts';
 
 interface WaiverCount {

@@ -8,8 +8,8 @@ import { formatArguments } from '../api/options/arguments.ts';
 import { readPackageJson } from '../api/package-root.ts';
 import { findOrigin } from '../api/saved-data/trust.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
-import { worldTraits } from '../core/cluster/world-traits.ts';
-import { campaignFile, createCampaignDirectory, openCampaign } from './campaign-directory.ts';
+import { worldTraits, getNodeKind } from '../core/cluster/world-traits.ts';
+import { campaignFile, createCampaignDirectory, openEndedCampaign } from './campaign-directory.ts';
 import { type CampaignPlan, isOfThisVersion, unmaskCampaign } from './campaign-plan.ts';
 import { applyKnownBugs, loadScopes } from './bugs/scopes.ts';
 import { planCombinations } from './axes.ts';
@@ -84,7 +84,8 @@ export async function prepareCampaign(
       : await resumeCampaign(options, resume, specified);
   // Each saved run of a program costs as much as a further seed.
   const isFrugal =
-    !specified.has('save') && opened.planners.some((each) => each.planFor(0).hasOpaqueNodes);
+    !specified.has('save') &&
+    opened.planners.some((each) => getNodeKind(each.planFor(0)) === 'program');
   const saving = isFrugal ? { save: 1 } : { savesSmallest: true };
   const { store, trustValues } = options;
   return { ...opened, limits: { ...limits, ...saving }, queue, store, trustValues };
@@ -165,8 +166,7 @@ const noResults = { lines: [], saved: [], regressions: [] };
 
 function createHeader(): Omit<CampaignPlan, 'command' | 'seeds' | 'combinations'> {
   return {
-    schema: 1,
-    hasRecoveryCheck: true,
+    schema: 2,
     dtest: readPackageJson().version,
     node: process.versions.node,
     startedAt: new Date().toISOString(),
@@ -191,7 +191,7 @@ async function resumeCampaign(
       `expected no --${toFlagName(extra)} with --resume, because a campaign keeps the options that it began with; start a new campaign to change them`,
     );
   }
-  const { plan: masked, path, ...results } = await openCampaign(store, resume);
+  const { plan: masked, path, ...results } = await openEndedCampaign(store, resume);
   const plan = unmaskCampaign(masked, set);
   const systems = specified.has('systems') ? given : [];
   const saved = plan.combinations.map(getSavedSystem);

@@ -11,7 +11,7 @@ export interface ResultLine extends Digest {
 
 /** Counts the faults that had an effect in a run. */
 export function countEffectiveFaults({ faults }: Digest): number {
-  return Object.values(faults).reduce((sum, { bit }) => sum + bit, 0);
+  return Object.values(faults).reduce((sum, { effective }) => sum + effective, 0);
 }
 
 export function countOperations({ ok, fail, info }: Digest): number {

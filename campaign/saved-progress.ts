@@ -9,7 +9,6 @@ import { type RunOrder, type RunId, createRunOrder } from './run-order.ts';
 import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './simulator-pool.ts';
 import type { SavedCampaign } from './campaign-directory.ts';
-import { findGap } from './older-results.ts';
 import type { SeedRange } from './seeds.ts';
 import { Tally } from './tally.ts';
 
@@ -51,8 +50,7 @@ export function restoreProgress(
     const { combination } = line;
     if (done.has(line)) continue;
     done.add(line);
-    const gap = findGap(line);
-    tally.add(gap === undefined ? line : { ...line, gap });
+    tally.add(line, bugs.isConclusive(line));
     groups.add(line);
     bugs.add(line);
     const { path, hasDiffered } = savedRuns.get(runKey(line)) ?? {};
@@ -61,7 +59,7 @@ export function restoreProgress(
       groups.saved(line, path);
       bugs.markSaved(line, path);
     }
-    if (gap === undefined && !firsts.has(combination)) firsts.set(combination, line);
+    if (line.gap === undefined && !firsts.has(combination)) firsts.set(combination, line);
     wallMs += line.wallMs;
   }
   const progress = { tally, groups, bugs, regressions: new Map<string, RegressionLine>() };

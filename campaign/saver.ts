@@ -2,8 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { worldTraits } from '../core/cluster/world-traits.ts';
 import type { Plan } from '../core/run/run.ts';
-import { openJournal } from '../results/journal.ts';
-import { type SavedLine, savedFile } from './campaign-directory.ts';
+import { type SavedLine, openCampaignJournal, savedFile } from './campaign-directory.ts';
 import type { BugGroup, BugTally } from './bugs/bug-tally.ts';
 import type { Planner } from './combinations.ts';
 import type { Digest } from './digest.ts';
@@ -56,8 +55,8 @@ const maxSaved = 200;
 export async function openFailureSaver(options: SaverOptions): Promise<FailureSaver> {
   const { path, store, each, savesSmallest, planners, groups, bugs, tally } = options;
   const { pool, interrupted } = options;
-  const journal = await openJournal<SavedLine>(join(path, savedFile), { append: true });
   const problems: string[] = [];
+  const journal = await openCampaignJournal<SavedLine>(join(path, savedFile), problems);
   const saving = new Set<Promise<void>>();
   const begun = new Set<ResultLine>();
   const target = { store, facts: { campaign: path } };
@@ -112,6 +111,7 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
         begun.add(line);
         await save(line, (planners[line.combination] as Planner).planFor(line.seed));
       }
+      await journal.flush();
       const latest = findLatest(bugs) ?? groups.findSmallestSavedFailure();
       // A run from before a resume may have been deleted.
       if (latest !== undefined && existsSync(latest))
@@ -145,9 +145,9 @@ function listUnsavedMildest({ mildest, saved }: BugGroup): ResultLine[] {
 /** `latest` names the earliest bug of a run, and should not name one that the user already knows. */
 function findLatest(bugs: BugTally): string | undefined {
   const examples = bugs.listGroups().flatMap((group) => {
-    const [sighting, path = ''] = group.saved[0] ?? [];
-    if (sighting?.bugNumber !== 1 || sighting.line.outcome !== 'invalid') return [];
-    return { path, isKnown: bugs.isKnown(sighting.line, sighting.bug) };
+    const [occurrence, path = ''] = group.saved[0] ?? [];
+    if (occurrence?.bugNumber !== 1 || occurrence.line.outcome !== 'invalid') return [];
+    return { path, isKnown: bugs.isKnown(occurrence.line, occurrence.bug) };
   });
   return (examples.find(({ isKnown }) => !isKnown) ?? examples[0])?.path;
 }

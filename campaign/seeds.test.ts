@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../core/failure.ts';
 import { countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
@@ -29,11 +29,11 @@ describe('parseSeeds', () => {
     expect(() => parseSeeds(text)).toThrow(words);
   });
 
-  it('yields every seed once and in order, even if ranges overlap', () => {
+  it('yields every seed once and in order, even if ranges overlap', async () => {
     const range = fc
       .tuple(fc.nat(50), fc.nat(20))
       .map(([first, more]) => [first, first + more] as const);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(range, { minLength: 1, maxLength: 8 }), (ranges) => {
         const parsed = parseSeeds(ranges.map((each) => each.join('..')).join(','));
         const wanted = new Set(

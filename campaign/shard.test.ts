@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { shardIncludes, parseShard, countShardSeeds } from './shard.ts';
 
@@ -9,8 +9,8 @@ const counts = fc.record({
 });
 
 describe('shards', () => {
-  it('partition the runs, and count their own correctly', () => {
-    fc.assert(
+  it('partition the runs, and count their own correctly', async () => {
+    await fc.assert(
       fc.property(counts, ({ of, seeds, combinations }) => {
         const shards = Array.from({ length: of }, (_, at) => ({ number: at + 1, of }));
         for (let combination = 0; combination < combinations; combination++) {

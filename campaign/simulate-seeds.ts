@@ -1,15 +1,14 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CampaignSummary, OutcomeCounts } from '../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary, OutcomeCounts } from '../core/run/campaign-summary.ts';
 import type { CampaignProgressFile, WorkerStats } from '../results/campaign-progress.ts';
-import { openJournal } from '../results/journal.ts';
 import { startProgressFile } from '../results/progress-file.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { examineBugs } from './bugs/examine-bugs.ts';
 import { listRegressionTests } from './bugs/regressions.ts';
 import { saveRates } from './bugs/save-rates.ts';
 import { testFixedBugs } from './bugs/test-fixed-bugs.ts';
-import { resultsFile } from './campaign-directory.ts';
+import { openCampaignJournal, resultsFile } from './campaign-directory.ts';
 import { createClusterPool } from './cluster-pool.ts';
 import type { QueuedRuns } from './queue/queued-runs.ts';
 import type { RunId } from './run-order.ts';
@@ -22,7 +21,7 @@ import { iterateSeeds } from './seeds.ts';
 import { includesRun } from './seed-shares.ts';
 import { type RunPool, type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
 import { summarizeCampaign } from './summarize.ts';
-import { worldTraits } from '../core/cluster/world-traits.ts';
+import { worldTraits, getNodeKind } from '../core/cluster/world-traits.ts';
 import { ConfirmationQueue } from './confirmation.ts';
 import { describeSeedCost } from './seed-cost.ts';
 import type { Confirmation } from './thread.ts';
@@ -95,11 +94,13 @@ export async function simulateSeeds(
     pool: archive,
     interrupted: progress.signal,
   });
+  const unwritten: string[] = [];
   const ending = await runRemaining(request, {
     pool: remote ?? pool,
     localPool: pool,
     workers: () => remote?.workers() ?? [],
     saver,
+    unwritten,
     progress,
   });
   const sessionMs = performance.now() - startMs;
@@ -117,7 +118,13 @@ export async function simulateSeeds(
     totals: countRunsPerCombination(request),
     elapsedMs: sessionMs + (before === 0 ? 0 : earlier.wallMs / limits.workers),
     ...ending,
-    problems: [...request.notes, ...saver.problems, ...unsaved, ...(await saveRates(bugs))],
+    problems: [
+      ...request.notes,
+      ...unwritten,
+      ...saver.problems,
+      ...unsaved,
+      ...(await saveRates(bugs)),
+    ],
   });
   return await addCodeCoverage(summary, tally);
 }
@@ -167,6 +174,8 @@ interface Executors extends Pick<QueuedRuns, 'workers'> {
   /** For regression tests, whose plans the workers of a queue do not have. */
   readonly localPool: RunPool;
   readonly saver: FailureSaver;
+  /** Receives a message for each file of results that could not be written. */
+  readonly unwritten: string[];
   readonly progress: ProgressOptions<CampaignStep>;
 }
 
@@ -180,14 +189,14 @@ function waitForGrace(finished: AbortSignal): Promise<void> {
 /** Executes the remaining runs, and waits until failures are saved. */
 async function runRemaining(
   request: CampaignRequest,
-  { pool, localPool, workers, saver, progress }: Executors,
+  { pool, localPool, workers, saver, unwritten, progress }: Executors,
 ): Promise<Ending> {
   const { tally, groups, bugs, done } = request.earlier;
   const { signal, onProgress, onNote } = progress;
   using campaignStop = createCampaignStop(request.limits, signal);
   for (const line of request.heading) onNote?.(line);
   const results = join(request.path, resultsFile);
-  await using journal = await openJournal<ResultLine>(results, { append: true });
+  await using journal = await openCampaignJournal<ResultLine>(results, unwritten);
   const before = tally.done();
   const total = countRuns(request);
   const startMs = performance.now();
@@ -210,7 +219,7 @@ async function runRemaining(
     const { firstRun, ...digest } = result.digest;
     const line = { combination, seed, ...digest, wallMs: Math.round(wallMs) };
     journal.append(line);
-    tally.add(line);
+    tally.add(line, bugs.isConclusive(line));
     groups.add(line);
     bugs.add(line);
     saver.consider(line, plan, { saved: result.saved, ...(firstRun && { firstRun }) });
@@ -227,7 +236,7 @@ async function runRemaining(
       onResult(job, digest, wallMs) {
         if (digest.endsCampaign !== undefined)
           throw new Error(`seed ${job.seed}: ${digest.endsCampaign}`);
-        if (isFirst && job.plan.hasOpaqueNodes && total - before > 1) {
+        if (isFirst && getNodeKind(job.plan) === 'program' && total - before > 1) {
           const threads = countThreads(workers()) || request.limits.workers;
           onNote?.(describeSeedCost({ ...digest, wallMs }, { runs: total - before, threads }));
         }
@@ -244,7 +253,7 @@ async function runRemaining(
       },
     });
   await abandonAfterTermination(signal, waitForGrace, async () => {
-    await testFixedBugs(request, { pool: localPool, stop: campaignStop }, progress);
+    await testFixedBugs(request, { pool: localPool, stop: campaignStop, unwritten }, progress);
     await simulateAll();
     await confirmations.finished();
     if (isOver) return;

@@ -3,7 +3,7 @@ import type { Plan } from '../core/run/run.ts';
 import { sameData } from '../core/collections/same-data.ts';
 import { UnsupportedUse } from '../core/simulation/unsupported-use.ts';
 import { messageOf } from '../core/failure.ts';
-import { simulate } from '../api/plan/simulate.ts';
+import { simulate } from '../api/evaluate/simulate.ts';
 import { addUncontrolled, verifyPlan } from '../api/run/verify.ts';
 import { findFocus, needsTimeline } from '../diagnosis/focus.ts';
 import { formatDifference } from '../worlds/simulator/run-twice.ts';

@@ -1,5 +1,5 @@
 // Adds up the faults that met each kind of storage call in the runs of a campaign.
-import type { CallKindSummary } from '../reports/campaign/campaign-summary.ts';
+import type { CallKindSummary } from '../core/run/campaign-summary.ts';
 
 export type CallKindTotal = Omit<CallKindSummary, 'system'>;
 

@@ -1,12 +1,13 @@
-import { describeErasingFaults } from '../api/worlds/in-memory.ts';
 import { decide } from '../core/verdict/decision.ts';
 import { maskSecrets } from '../core/secrets/mask.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
-import type {
-  CampaignSummary,
-  CombinationSummary,
-  FindingGroup,
-} from '../reports/campaign/campaign-summary.ts';
+import {
+  type CampaignEntry,
+  type CampaignSummary,
+  type CombinationSummary,
+  type FindingGroup,
+  countSpoiledRuns,
+} from '../core/run/campaign-summary.ts';
 import { type BugInput, summarizeBugs } from './bugs/summarize-bugs.ts';
 import { count, plural } from '../reports/format.ts';
 import { exitCodes } from '../core/verdict/exit-codes.ts';
@@ -25,7 +26,7 @@ import type { ResultLine } from './result-line.ts';
 import type { Ending } from './campaign-stop.ts';
 import { listCallKinds } from './storage-calls.ts';
 import { listBuckets, totalRuns } from './tally.ts';
-import { describeMissedRaces, describeSparedFiles } from '../api/plan/unsupported.ts';
+import { describeSparedFiles } from '../api/plan/unsupported.ts';
 import { describeRememberedBugs, listUnappliedNotes } from '../reports/campaign/bugs.ts';
 
 export interface SummaryInput extends Ending, BugInput {
@@ -51,12 +52,15 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     if (planner === undefined) throw new Error(`expected a combination ${combination}, found none`);
     return formatSeedCommand(plan, planner, seed);
   };
+  const combinations = planners.map((_, index) => combinationSummary(input, index));
   const facts = {
     reachedTimeLimit: input.reachedTimeLimit,
     done: tally.done(),
     total: input.totals.reduce((sum, each) => sum + each, 0),
     outcomes: tally.counts,
-    combinations: planners.map((_, index) => combinationSummary(input, index)),
+    combinations,
+    obligations: summarizeObligations(input, combinations),
+    ...(plan.shard !== undefined && { shard: plan.shard }),
     ...summarizeBugs(input, commandOf),
     failures: groups.list(['invalid', 'crashed'], commandOf),
     unknowns: groups.list(['unknown'], commandOf),
@@ -73,23 +77,19 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
   const otherFindings = groups.listOthers(commandOf);
   const others = countOtherFindings(otherFindings, valid === 'invalid' ? ownDoubts.size : 0);
   const reason = `${unmet[0]?.reason ?? describeSuccess(facts)}${describeRememberedBugs(facts, bugs.uncertainRuns)}${others}`;
-  const untried = [
-    ...listUnappliedNotes(facts.unappliedFiles ?? []),
-    ...listUntried(input, facts.combinations).map((each) => `not tried: ${each}`),
-  ];
+  const unapplied = listUnappliedNotes(facts.unappliedFiles ?? []);
   const storageCalls = listCallKinds(
     planners.map(({ parts }, index) => [parts.system.name, tally.combination(index).storageCalls]),
   );
-  const { dtest, node, startedAt, seeds, shard } = plan;
+  const { dtest, node, startedAt, seeds } = plan;
   return {
-    schema: 1,
+    schema: 2,
     path: input.path,
     command: withVersion(plan.command, plan),
     startedAt,
     dtest,
     node,
     seeds,
-    ...(shard === undefined ? {} : { shard }),
     workers: input.workers,
     valid,
     reason: endedEarly === null ? reason : `${reason}; ${endedEarly}`,
@@ -101,41 +101,35 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     seedsPerSecond: elapsedMs > 0 ? (1000 * tally.done()) / elapsedMs : 0,
     virtualMs: tally.virtualMs,
     events: tally.events,
-    faults: [...tally.faults.values()].map((each) => ({
-      ...each,
-      effective: each.bit,
-      runsAffected: each.runsBitten,
-    })),
+    faults: [...tally.faults.values()],
     landmarks: listCoveragePoints(planners, tally),
     ...(storageCalls.length > 0 && { storageCalls }),
     ...tally.recoveries.summarize(facts.combinations.map(({ system }) => system)),
     operations: tally.operations,
     operationsPerRun: listBuckets(tally.operationsPerRun),
-    bitesPerRun: listBuckets(tally.effectiveFaultsPerRun),
     effectiveFaultsPerRun: listBuckets(tally.effectiveFaultsPerRun),
-    problems: [...input.problems, ...untried.filter((note) => !input.problems.includes(note))],
+    problems: [...input.problems, ...unapplied.filter((note) => !input.problems.includes(note))],
   };
 }
 
-function listUntried(
-  { planners, tally }: SummaryInput,
+function summarizeObligations(
+  { plan, tally }: SummaryInput,
   summaries: readonly CombinationSummary[],
-): readonly string[] {
-  const ofCombinations = planners.flatMap((planner, at) => {
-    const { workload, share, notTried = [] } = planner.combination;
-    const { valid = 0, invalid = 0, crashed = 0 } = summaries[at]?.outcomes ?? {};
-    const isMissed = share !== undefined && valid + invalid + crashed === 0;
-    const { system } = planner.parts;
-    const plan = planner.planFor(0);
-    return [
-      ...notTried,
-      ...(isMissed ? [`the workload ${workload} (no conclusive run had it; use more seeds)`] : []),
-      ...describeErasingFaults(system, plan.world),
-      ...describeMissedRaces(plan, system),
-    ];
+): CampaignEntry[] {
+  // Only some runs may have written to such a file.
+  const spared = tally.sparedFiles === undefined ? [] : [describeSparedFiles(tally.sparedFiles)];
+  const members = summaries.map(({ system, workload }, index) => {
+    const { obligations = [], share } = plan.combinations[index] ?? {};
+    // Workloads that share their seeds may have different options of the checker.
+    const { settings = '' } = summaries[index - (share?.index ?? 0)] ?? {};
+    const asked = [...obligations, ...spared];
+    return { system, settings, workload, index, asked };
   });
-  const ofFiles = tally.sparedFiles ? [describeSparedFiles(tally.sparedFiles)] : [];
-  return [...new Set([...ofFiles, ...ofCombinations])];
+  const scopes = Map.groupBy(members, ({ system, settings }) => JSON.stringify([system, settings]));
+  return [...scopes.values()].flatMap((own) => {
+    const { system = '', settings = '' } = own[0] ?? {};
+    return tally.obligations.summarize({ system, settings, members: own });
+  });
 }
 
 function combinationSummary(
@@ -156,6 +150,7 @@ function combinationSummary(
     total: totals[index] ?? 0,
     outcomes: counts,
     ...(bugs.knownDoubtRuns.has(index) && { knownDoubtRuns: bugs.knownDoubtRuns.get(index) ?? 0 }),
+    ...(bugs.spoiledRuns.has(index) && { spoiledRuns: bugs.spoiledRuns.get(index) ?? 0 }),
     ...(bugs.knownRuns.has(index) && { knownRuns: bugs.knownRuns.get(index) ?? 0 }),
   };
 }
@@ -176,11 +171,12 @@ function countOtherFindings(groups: readonly FindingGroup[], moreDoubts: number)
 
 function describeSuccess({ outcomes, combinations }: Omit<CampaignFacts, 'gaps'>): string {
   const doubted = countKnownDoubtRuns(combinations);
-  const inconclusive = outcomes.unknown - doubted;
+  const spoiled = countSpoiledRuns(combinations);
+  const inconclusive = outcomes.unknown - doubted + spoiled;
   const rest = inconclusive > 0 ? `; ${count(inconclusive)} more inconclusive` : '';
   const known = outcomes.invalid + outcomes.crashed + doubted;
   const what = known === 0 ? 'no failure' : 'no new bug';
-  return `${what} in ${plural(outcomes.valid + known, 'run')} of ${plural(combinations.length, 'combination')}${rest}`;
+  return `${what} in ${plural(outcomes.valid + known - spoiled, 'run')} of ${plural(combinations.length, 'combination')}${rest}`;
 }
 
 /** Only the campaign's own version knows what a seed chose, so another one leaves that to the command. */

@@ -24,7 +24,7 @@ describe('Tally', () => {
   it('counts outcomes in total and per combination, with the throughput of one thread', () => {
     const tally = new Tally();
     for (const each of [line(1), line(2), stale(3, 5, { combination: 1, wallMs: 500 })])
-      tally.add(each);
+      tally.add(each, true);
     expect(tally.counts).toEqual({ valid: 2, invalid: 1, crashed: 0, unknown: 0 });
     expect(tally.combination(0)).toMatchObject({
       counts: { valid: 2, invalid: 0, crashed: 0, unknown: 0 },
@@ -37,14 +37,17 @@ describe('Tally', () => {
 
   it('counts the effective injections of each fault, and the runs affected', () => {
     const tally = new Tally();
-    const faults = { kill: { injected: 3, bit: 2 }, pause: { injected: 1, bit: 0 } };
-    tally.add(line(1, { faults }));
+    const faults = { kill: { injected: 3, effective: 2 }, pause: { injected: 1, effective: 0 } };
+    tally.add(line(1, { faults }), true);
     tally.add(
-      line(2, { faults: { kill: { injected: 1, bit: 1 }, pause: { injected: 0, bit: 0 } } }),
+      line(2, {
+        faults: { kill: { injected: 1, effective: 1 }, pause: { injected: 0, effective: 0 } },
+      }),
+      true,
     );
     expect([...tally.faults.values()]).toEqual([
-      { fault: 'kill', injected: 4, bit: 3, runs: 2, runsBitten: 2 },
-      { fault: 'pause', injected: 1, bit: 0, runs: 1, runsBitten: 0 },
+      { fault: 'kill', injected: 4, effective: 3, runs: 2, runsAffected: 2 },
+      { fault: 'pause', injected: 1, effective: 0, runs: 1, runsAffected: 0 },
     ]);
     expect(listBuckets(tally.effectiveFaultsPerRun)).toEqual([
       { from: 1, to: 1, runs: 1 },
@@ -54,9 +57,9 @@ describe('Tally', () => {
 
   it('counts coverage points among the runs that report them', () => {
     const tally = new Tally();
-    tally.add(line(1, { reached: ['leader deposed', 'killed leading'] }));
-    tally.add(line(2, { reached: ['leader deposed'] }));
-    tally.add(line(3));
+    tally.add(line(1, { reached: ['leader deposed', 'killed leading'] }), true);
+    tally.add(line(2, { reached: ['leader deposed'] }), true);
+    tally.add(line(3), true);
     const { surveyed, coveragePoints } = tally.combination(0);
     expect(surveyed).toBe(2);
     expect(Object.fromEntries(coveragePoints)).toEqual({
@@ -67,7 +70,7 @@ describe('Tally', () => {
 
   it('assigns every size to a bucket, and includes the empty buckets in between', () => {
     const tally = new Tally();
-    for (const ok of [0, 7, 999, 1000]) tally.add(line(ok, { ok, fail: 0, info: 0 }));
+    for (const ok of [0, 7, 999, 1000]) tally.add(line(ok, { ok, fail: 0, info: 0 }), true);
     const buckets = listBuckets(tally.operationsPerRun);
     expect(buckets.map(({ runs }) => runs)).toEqual([1, 0, 0, 1, 0, 0, 0, 0, 0, 1, 1]);
     expect(buckets.at(0)).toEqual({ from: 0, to: 0, runs: 1 });

@@ -4,11 +4,12 @@ import {
   type Outcome,
   type OutcomeCounts,
   outcomes,
-} from '../reports/campaign/campaign-summary.ts';
+} from '../core/run/campaign-summary.ts';
 import { type CallKindTotal, addCallKind } from './storage-calls.ts';
 import { type ResultLine, countEffectiveFaults, countOperations } from './result-line.ts';
 import type { CoveredBlocks } from '../core/simulation/code-coverage.ts';
 import { listBlocks } from '../worlds/simulator/go/block-set.ts';
+import { ObligationTally } from './obligation-tally.ts';
 import { RecoveryTally } from './recovery-tally.ts';
 
 /** The statistics of one combination's runs. */
@@ -46,11 +47,13 @@ export class Tally {
   /** See `sparedFiles` in a run's digest. Only the first list is kept. */
   sparedFiles: readonly string[] | undefined;
   readonly recoveries = new RecoveryTally();
+  readonly obligations = new ObligationTally();
   readonly #combinations: CombinationTally[] = [];
   virtualMs = 0;
   events = 0;
 
-  add(line: ResultLine): void {
+  /** `isConclusive` says whether the run could have shown any bug that is not known. */
+  add(line: ResultLine, isConclusive: boolean): void {
     this.counts[line.outcome]++;
     if (line.gap !== undefined) this.gaps[line.gap]++;
     if (line.gap === 'incomplete-run') this.doubts.add(line.kind ?? '');
@@ -72,6 +75,7 @@ export class Tally {
       if (this.goals.get(goal) !== true) this.goals.set(goal, hasHeld);
     this.sparedFiles ??= line.sparedFiles;
     this.recoveries.add(line);
+    this.obligations.add(line, isConclusive);
     addFaults(this.faults, line);
     addToHistogram(this.operationsPerRun, countOperations(line));
     addToHistogram(this.effectiveFaultsPerRun, countEffectiveFaults(line));
@@ -111,12 +115,12 @@ function addBlocks(into: Map<string, Set<number>>, { code, blocks }: CoveredBloc
 type MutableFault = { -readonly [Field in keyof FaultSummary]: FaultSummary[Field] };
 
 function addFaults(into: Map<string, MutableFault>, line: ResultLine): void {
-  for (const [fault, { injected, bit }] of Object.entries(line.faults)) {
-    const sum = into.get(fault) ?? { fault, injected: 0, bit: 0, runs: 0, runsBitten: 0 };
+  for (const [fault, { injected, effective }] of Object.entries(line.faults)) {
+    const sum = into.get(fault) ?? { fault, injected: 0, effective: 0, runs: 0, runsAffected: 0 };
     sum.injected += injected;
-    sum.bit += bit;
+    sum.effective += effective;
     if (injected > 0) sum.runs++;
-    if (bit > 0) sum.runsBitten++;
+    if (effective > 0) sum.runsAffected++;
     into.set(fault, sum);
   }
 }

@@ -115,7 +115,7 @@ async function confirmFailure({
 
 async function saveRun(plan: Plan, { store, facts, firstRun }: SaveOptions): Promise<TaskResponse> {
   // Loaded lazily: the report renderers take a second to load, and most threads never save a run.
-  const { BrokenOff, executeRun } = await import('../api/run/saved-run.ts');
+  const { RunAborted, executeRun } = await import('../api/run/saved-run.ts');
   const { createSimulatedWorld } = await import('../worlds/simulator/world.ts');
   const { UnrepeatedFailure, prepareRerun } = await import('../api/run/second-run.ts');
   const rerun = firstRun && prepareRerun(firstRun);
@@ -132,7 +132,7 @@ async function saveRun(plan: Plan, { store, facts, firstRun }: SaveOptions): Pro
     const failure = classifyFailure(run.results.verdict)?.signature ?? null;
     return { kind: 'saved', path: directory.path, failure, problems, secondRun: summarize(run) };
   } catch (error) {
-    if (!(error instanceof BrokenOff)) return { kind: 'unsaved', message: messageOf(error) };
+    if (!(error instanceof RunAborted)) return { kind: 'unsaved', message: messageOf(error) };
     const aborted = { kind: 'saved', path: error.path, failure: null, problems: [] } as const;
     if (!(error.cause instanceof UnrepeatedFailure)) return aborted;
     return { ...aborted, hasDiffered: true, secondRun: summarize(error.cause.getRun()) };

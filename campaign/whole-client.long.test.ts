@@ -64,13 +64,16 @@ describe.skipIf(isUnsupported)('a campaign of a program', () => {
     ];
     expect(shards.map(({ done }) => done)).toEqual([2, 2]);
     const merged = await merge({ folders: shards.map(({ path }) => path), store });
-    expect(merged).toMatchObject({ valid: 'valid', done: 4, total: 4 });
+    expect(shards.map(({ valid }) => valid)).toEqual(['valid', 'valid']);
+    expect(merged).toMatchObject({ valid: 'unknown', done: 4, total: 4 });
     expect(merged.combinations.map(({ workload, done }) => [workload, done])).toEqual([
       ['rw', 2],
       ['counter', 2],
     ]);
-    expect(merged.problems.join('\n')).toMatch(
-      /not tried: the workload set \(its baseline failed.*\nnot tried: acquire /,
+    // The store has no sets, and no workload can use a lock that is never released.
+    expect(merged.reason).toMatch(/^not tried: add \(the baseline of set failed; dtest run set /);
+    expect(merged.obligations).toContainEqual(
+      expect.objectContaining({ name: 'acquire', isRequired: false, exercised: 0 }),
     );
   });
 });

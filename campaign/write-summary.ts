@@ -1,7 +1,7 @@
 import { join, relative } from 'node:path';
 import { exitCodeAfterFailedWrite } from '../core/verdict/exit-codes.ts';
 import { maskData } from '../core/secrets/mask.ts';
-import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../core/run/campaign-summary.ts';
 import { renderCampaignMarkdown } from '../reports/campaign/markdown.ts';
 import { renderCampaignPage } from '../reports/campaign/page.ts';
 import type { Explanation } from '../reports/explanation/explanation.ts';
@@ -41,7 +41,7 @@ export async function writeSummary(given: CampaignSummary): Promise<CampaignSumm
 }
 
 /** Reads the story of each bug's saved run. A run that was aborted or deleted has none. */
-async function readStories({ bugs = [] }: CampaignSummary): Promise<Map<string, string>> {
+async function readStories({ bugs }: CampaignSummary): Promise<Map<string, string>> {
   const stories = new Map<string, string>();
   for (const path of bugs.flatMap(({ example }) => example?.path ?? [])) {
     const story = await readJson(join(path, explanationFile))

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { historyOf, operationsOf } from '../core/history/history.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
@@ -97,7 +97,7 @@ it.each([
   expect(check(text).summary).toContain(reason);
 });
 
-it('agrees with comparing every pair of reads', () => {
+it('agrees with comparing every pair of reads', async () => {
   const accounts = fc.constantFrom([5, 5], [4, 6], [10, 0], [6, 5], [11, -1], [12, -2]);
   const exchange = fc.record({
     op: fc.constantFrom('read', 'transfer'),
@@ -105,7 +105,7 @@ it('agrees with comparing every pair of reads', () => {
     value: fc.constant(null),
     answer: accounts,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory(exchange), fc.boolean(), (events, allow) => {
       const reads = operationsOf(historyOf(events)).filter(
         ({ complete }) => complete?.phase === 'ok' && complete.op === 'read',
@@ -120,7 +120,7 @@ it('agrees with comparing every pair of reads', () => {
       );
       const below = !allow && seen.some(({ balances }) => balances.some((each) => each < 0));
       const lonely = ['a', 'b'].some((key) => seen.filter((one) => one.key === key).length === 1);
-      const checker = bank({ negativeBalances: allow ? 'allow' : 'convict' });
+      const checker = bank({ negativeBalances: allow ? 'allow' : 'forbid' });
       const verdict = checker.check(historyOf(events)) as Verdict;
       const unsure = seen.length === 0 || lonely;
       expect(verdict.valid).toBe(differ || below ? 'invalid' : unsure ? 'unknown' : 'valid');

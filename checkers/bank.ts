@@ -23,7 +23,7 @@ export interface BankOptions {
   /** The exact accounts that every read must return, or `['any']` if they may change. Default: those of the first read. */
   readonly accounts?: readonly string[];
   /** Whether a negative balance is allowed. Default: it is a violation. */
-  readonly negativeBalances?: 'convict' | 'allow';
+  readonly negativeBalances?: 'forbid' | 'allow';
 }
 
 type Balances = readonly (readonly [string, number])[];
@@ -58,9 +58,9 @@ const setupOps: readonly string[] = ['open-accounts'];
  * read. Based on Jepsen's `bank` test.
  */
 export function bank(options: BankOptions = {}): Checker {
-  const { total, negativeBalances = 'convict' } = options;
+  const { total, negativeBalances = 'forbid' } = options;
   const summary =
-    negativeBalances === 'convict'
+    negativeBalances === 'forbid'
       ? 'every read saw the same total, and no balance below zero'
       : 'every read saw the same total';
   return {
@@ -92,7 +92,7 @@ export function bank(options: BankOptions = {}): Checker {
       }
       return createVerdict({
         checker: 'bank',
-        violations: negativeBalances === 'convict' ? tallies : { wrongTotal, wrongAccounts },
+        violations: negativeBalances === 'forbid' ? tallies : { wrongTotal, wrongAccounts },
         inconclusiveReasons: [...inconclusiveReasons, ...listInconclusiveReasons(reads, analysis)],
         validSummary: `${reads} reads: ${summary}`,
         details: { reads, unreadable: analysis.unreadable.length, totals: [...analysis.totals] },

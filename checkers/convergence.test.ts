@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/history/event.ts';
@@ -71,9 +71,9 @@ const exchange = fc
       : { op: 'write', key, value, answer: value },
   );
 
-it('agrees with comparing every pair of last reads', () => {
+it('agrees with comparing every pair of last reads', async () => {
   const seen = { valid: 0, invalid: 0, unknown: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory(exchange, 20), (events) => {
       const found = { diverged: 0, perhaps: 0, agreed: 0 };
       for (const key of ['a', 'b']) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { OpEvent } from '../core/history/event.ts';
 import { historyOf, operationsOf } from '../core/history/history.ts';
@@ -56,8 +56,8 @@ const exchange = fc
     read ? { op: 'read', value: null, answer: sum } : { op: 'add', value: amount, answer: amount },
   );
 
-it('agrees with trying every subset of the adds that may have happened', () => {
-  fc.assert(
+it('agrees with trying every subset of the adds that may have happened', async () => {
+  await fc.assert(
     fc.property(anyHistory(exchange, 16), (events) => {
       const operations = operationsOf(historyOf(events));
       const adds = operations.filter(
@@ -86,10 +86,10 @@ it('agrees with trying every subset of the adds that may have happened', () => {
   );
 });
 
-it('accepts every linearizable history', () => {
+it('accepts every linearizable history', async () => {
   const model = createBundledModel('counter');
   let violations = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory(exchange, 14), (events) => {
       if (verdictOn(events).valid !== 'invalid') return;
       violations++;
@@ -119,7 +119,7 @@ it('only the final reads count if the history marks them', () => {
 });
 
 it('staleReads overrides the marks', () => {
-  const strict = counterBounds({ staleReads: 'convict' });
+  const strict = counterBounds({ staleReads: 'forbid' });
   expect(strict.check(historyOf(markFinalReads(lagging, 4)))).toMatchObject({ valid: 'invalid' });
   const lenient = counterBounds({ staleReads: 'allow' });
   expect(lenient.check(historyOf(lagging))).toMatchObject({ valid: 'valid' });
@@ -136,9 +136,9 @@ it('a history whose final reads all failed is unknown', () => {
   });
 });
 
-it('a final read must be the sum of some subset of the indeterminate adds', () => {
+it('a final read must be the sum of some subset of the indeterminate adds', async () => {
   const amounts = fc.array(fc.integer({ min: -9, max: 9 }), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(amounts, fc.integer({ min: -12, max: 12 }), (crashed, value) => {
       const adds = crashed.map(
         (amount, at) => `${at + 1} invoke add ${amount}\n${at + 1} info add\n`,

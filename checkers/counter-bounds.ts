@@ -20,10 +20,10 @@ export interface CounterBoundsOptions {
   /** The initial value. Default: 0. */
   readonly init?: number;
   /**
-   * `allow` checks only the final reads, for an eventually consistent counter; `convict` checks all
+   * `allow` checks only the final reads, for an eventually consistent counter; `forbid` checks all
    * reads. Default: `allow` if the history marks reads as final, otherwise all reads are checked.
    */
-  readonly staleReads?: 'convict' | 'allow';
+  readonly staleReads?: 'forbid' | 'allow';
 }
 
 /** A read with the lower and upper bound of its result. */
@@ -73,7 +73,7 @@ export function counterBounds({ init = 0, staleReads }: CounterBoundsOptions = {
         validSummary: isFinalOnly
           ? `all ${reads} final reads returned a possible sum; --stale-reads forbid checks the earlier reads too`
           : `all ${reads} reads returned a possible sum`,
-        details: { reads, staleReads: isFinalOnly ? 'allow' : 'convict' },
+        details: { reads, staleReads: isFinalOnly ? 'allow' : 'forbid' },
       });
     },
   };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { OpEvent } from '../core/history/event.ts';
 import { historyOf } from '../core/history/history.ts';
@@ -103,7 +103,7 @@ describe('the DHT checker', () => {
     expect(check([put, found, ...lookups(6)]).valid).toBe('valid');
   });
 
-  it('agrees with comparing each get with all puts', () => {
+  it('agrees with comparing each get with all puts', async () => {
     const key = fc.nat(1);
     const value = fc.nat(3);
     const anyDid = fc.oneof(
@@ -126,7 +126,7 @@ describe('the DHT checker', () => {
           each === 'get' && k === own && m === atRest && v !== null && v !== answer,
       );
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyDid, { maxLength: 12 }), (all) => {
         const expected = all.some((did, at) => isWrong(all, did, at));
         expect(check(all).valid === 'invalid').toBe(expected);

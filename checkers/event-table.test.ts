@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { HistoryEvent, OpEvent } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
@@ -21,6 +21,8 @@ const opFields: { readonly [Name in keyof OpEvent]-?: fc.Arbitrary<OpEvent[Name]
   value: fc.oneof(numbers, fc.constantFrom<Json>(null, false, '', [1, 2], { a: 1 })),
   reason: rarely('timeout' as const),
   mayBeRefusal: rarely(true as const),
+  isUnparsed: rarely(true as const),
+  isFromLeader: rarely(true as const),
   error: fc.option(fc.string(), { nil: undefined, freq: 2 }),
   node: fc.constantFrom('n1', 'n2', undefined),
   final: rarely(true as const),
@@ -35,12 +37,12 @@ function createEvent(fields: object, index: number): HistoryEvent {
   return { index, ...Object.fromEntries(defined) } as HistoryEvent;
 }
 
-it('returns the events that were added, across several blocks', () => {
+it('returns the events that were added, across several blocks', async () => {
   const records = fc.oneof(
     { arbitrary: fc.record(opFields), weight: 20 },
     { arbitrary: fc.constant(fault), weight: 1 },
   );
-  const events = fc.sample(records, { numRuns: 9_000, seed: 1 }).map(createEvent);
+  const events = (await fc.sample(records, { numRuns: 9_000, seed: 1 })).map(createEvent);
   const table = new EventTable();
   for (const event of events) table.push(event);
   expect([...table]).toStrictEqual(events);

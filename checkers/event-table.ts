@@ -116,7 +116,7 @@ function createBlock(): Block {
 }
 
 function fitsRow(
-  { index, dueNs, timedOutNs, stage, raw, mayBeRefusal }: OpEvent,
+  { index, dueNs, timedOutNs, stage, raw, mayBeRefusal, isUnparsed, isFromLeader }: OpEvent,
   place: number,
 ): boolean {
   return (
@@ -125,6 +125,6 @@ function fitsRow(
     timedOutNs === undefined &&
     stage === undefined &&
     raw === undefined &&
-    mayBeRefusal === undefined
+    (mayBeRefusal ?? isUnparsed ?? isFromLeader) === undefined
   );
 }

@@ -324,7 +324,7 @@ it('a broadcast may arrive late but must not be lost', () => {
     valid: 'valid',
   });
   expect(
-    setFull({ staleReads: 'convict' }).check(historyFrom([...rows, [2, 'read', null, [12]]])),
+    setFull({ staleReads: 'forbid' }).check(historyFrom([...rows, [2, 'read', null, [12]]])),
   ).toMatchObject({ valid: 'invalid' });
   expect(setFull().check(historyFrom(rows))).toMatchObject({ valid: 'invalid' });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { OpEvent } from '../core/history/event.ts';
 import { historyOf, operationsOf } from '../core/history/history.ts';
@@ -211,9 +211,9 @@ function reference(events: readonly OpEvent[], lease: 'none' | 'unknown') {
 
 it.each(['none', 'unknown'] as const)(
   'agrees with comparing all pairs, with leases: %s',
-  (lease) => {
+  async (lease) => {
     const seen = { valid: 0, invalid: 0, unknown: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(anyHistory(exchange, 24), (events) => {
         const expected = reference(events, lease);
         const { valid, details } = verdictOn(events, { lease });
@@ -228,12 +228,12 @@ it.each(['none', 'unknown'] as const)(
   },
 );
 
-it('accepts every history that is linearizable as owned-mutex', () => {
+it('accepts every history that is linearizable as owned-mutex', async () => {
   const calls = fc
     .boolean()
     .map((held) => ({ op: held ? 'release' : 'acquire', value: null, answer: null }));
   let violations = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory(calls, 14), (events) => {
       const failed = operationsOf(historyOf(events)).flatMap(({ invoke, complete }) =>
         complete?.phase === 'fail' ? [invoke, complete] : [],

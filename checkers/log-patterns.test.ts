@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../core/history/history.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
@@ -65,7 +65,7 @@ it('reads the logs again for each check', () => {
   expect(first).toMatchObject({ valid: 'invalid', details: { lines: 2 } });
 });
 
-it('agrees with testing each line against each pattern', () => {
+it('agrees with testing each line against each pattern', async () => {
   const word = fc.constantFrom(
     'panic: ',
     'ok ',
@@ -73,7 +73,7 @@ it('agrees with testing each line against each pattern', () => {
     'AssertionError ',
     'invariant x fails ',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(word, { maxLength: 4 })), (all) => {
       const lines = all.map((words) => words.join(''));
       const matches = lines.map((line) =>

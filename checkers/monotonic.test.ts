@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/history/event.ts';
@@ -49,12 +49,12 @@ const exchange = fc
       : { op: 'add', key, value: 1, answer: 1 },
   );
 
-it('agrees with comparing all pairs', () => {
+it('agrees with comparing all pairs', async () => {
   const options = fc.record({
     growth: fc.constantFrom('strict' as const, 'weak' as const),
-    realTime: fc.constantFrom('convict' as const, 'allow' as const),
+    realTime: fc.constantFrom('forbid' as const, 'allow' as const),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory(exchange), options, (events, { growth, realTime }) => {
       const reads = operationsOf(historyOf(events)).filter(
         ({ invoke, complete }) => invoke.op === 'read' && complete?.phase === 'ok',
@@ -80,9 +80,9 @@ it('agrees with comparing all pairs', () => {
   );
 });
 
-it('accepts every linearizable counter', () => {
+it('accepts every linearizable counter', async () => {
   let violations = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory(exchange, 14), (events) => {
       if (verdictOn(events).valid !== 'invalid') return;
       violations++;

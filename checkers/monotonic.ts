@@ -25,7 +25,7 @@ export interface MonotonicOptions {
    * Whether a decrease across processes is allowed. Within one process it is always a violation.
    * Default: it is a violation.
    */
-  readonly realTime?: 'convict' | 'allow';
+  readonly realTime?: 'forbid' | 'allow';
 }
 
 type Reading = AnyReading<number | bigint>;
@@ -47,13 +47,13 @@ interface Analysis {
  * time.
  */
 export function monotonic(options: MonotonicOptions = {}): Checker {
-  const { reading = 'read', growth = 'weak', realTime = 'convict' } = options;
+  const { reading = 'read', growth = 'weak', realTime = 'forbid' } = options;
   const strict = growth === 'strict';
   const compared = strict ? 'greater than' : 'at least as great as';
   return {
     name: 'monotonic',
     summary:
-      realTime === 'convict'
+      realTime === 'forbid'
         ? `every result of ${reading} was ${compared} those that had returned before it began`
         : `every result of ${reading} was ${compared} those that its process had seen before`,
     isIrrevocable: () => true,
@@ -76,7 +76,7 @@ export function monotonic(options: MonotonicOptions = {}): Checker {
         inconclusiveReasons.push(`no two results of ${reading} could be compared`);
       return createVerdict({
         checker: 'monotonic',
-        violations: realTime === 'convict' ? { inSession, inRealTime } : { inSession },
+        violations: realTime === 'forbid' ? { inSession, inRealTime } : { inSession },
         inconclusiveReasons,
         validSummary: `the value never decreased in ${comparisons} comparisons`,
         details: { judged: comparisons, inRealTime: inRealTime.details() },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { OpEvent } from '../core/history/event.ts';
 import { historyOf } from '../core/history/history.ts';
@@ -29,7 +29,7 @@ const three = ['a', 'b', 'c'];
 const four = ['a', 'b', 'c', 'd'];
 
 describe('the placement checker', () => {
-  it.each(Object.entries(methods))('accepts %s, whichever members leave', (name, method) => {
+  it.each(Object.entries(methods))('accepts %s, whichever members leave', async (name, method) => {
     const clusters = fc.integer({ min: 1, max: 30 }).chain((length) => {
       const nodes = Array.from({ length }, (_, at) => `n${at + 1}`);
       return fc.tuple(fc.constant(nodes), fc.shuffledSubarray(nodes, { minLength: 1 }));
@@ -44,7 +44,7 @@ describe('the placement checker', () => {
       expect(valid, summary).toBe('valid');
       if (name !== 'bounded') expect(details).toMatchObject({ needless: 0 });
     });
-    fc.assert(isAccepted, { seed: 1, numRuns: 25 });
+    await fc.assert(isAccepted, { seed: 1, numRuns: 25 });
   });
 
   it.each([

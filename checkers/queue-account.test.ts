@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/history/event.ts';
@@ -156,8 +156,8 @@ function reference(events: readonly OpEvent[]) {
   return odd > 0 || !canBeTaken(deadlines, takers) ? 'invalid' : 'not invalid';
 }
 
-it('agrees with trying every assignment of missing elements to indeterminate dequeues', () => {
-  fc.assert(
+it('agrees with trying every assignment of missing elements to indeterminate dequeues', async () => {
+  await fc.assert(
     fc.property(anyHistory(exchange), (events) => {
       const expected = reference(events);
       for (const { valid } of [total(events), unordered(events)]) {
@@ -168,10 +168,10 @@ it('agrees with trying every assignment of missing elements to indeterminate deq
   );
 });
 
-it('accepts every linearizable history', () => {
+it('accepts every linearizable history', async () => {
   const model = createBundledModel('fifo-queue');
   let violations = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory(exchange, 14), (events) => {
       if (unordered(events).valid !== 'invalid') return;
       violations++;

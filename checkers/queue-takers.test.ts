@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { FaultEvent, OpEvent } from '../core/history/event.ts';
 import { historyOf } from '../core/history/history.ts';
@@ -16,10 +16,10 @@ function countExhaustively([first, ...rest]: readonly number[], ends: readonly n
   return Math.min(1 + countExhaustively(rest, ends), ...matched);
 }
 
-it('agrees with an exhaustive search', () => {
+it('agrees with an exhaustive search', async () => {
   const times = fc.array(fc.nat(30), { maxLength: 5 });
   const count = createLateElementCounter(historyOf([]));
-  fc.assert(
+  await fc.assert(
     fc.property(times, times, (enqueues, ends) => {
       expect(count(enqueues.map(at), ends.map(endingAt))).toBe(countExhaustively(enqueues, ends));
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../core/testing/tries.ts';
 import type { LinearizabilityFailure } from '../core/verdict/evidence.ts';
@@ -145,7 +145,7 @@ describe('against every interleaving', () => {
     const seen = { valid: 0, invalid: 0, beyond: 0 };
     const model = createBundledModel('register');
     await fc.assert(
-      fc.asyncProperty(anyHistory(register, 16), async (events) => {
+      fc.property(anyHistory(register, 16), async (events) => {
         const history = historyOf(events);
         const { valid } = await check(events);
         const expected = isSequential(history, model);
@@ -172,7 +172,7 @@ describe('against every interleaving', () => {
       values: fc.constantFrom(0, 2),
     });
     await fc.assert(
-      fc.asyncProperty(shape, async (drawn) => {
+      fc.property(shape, async (drawn) => {
         const events = questions === undefined ? [] : randomHistory(model, questions, drawn);
         const { valid } = await check(events, name);
         // A model may reject a mutated result.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/history/event.ts';
@@ -154,13 +154,13 @@ it('does not accept monotonic writes alone if a process saw two writes in the wr
   expect(check(writes + read(1, 1) + read(1, 2))).toBe('valid');
 });
 
-it('finds the same sets of broken guarantees as the closure', () => {
+it('finds the same sets of broken guarantees as the closure', async () => {
   const subsets = fc.oneof(fc.subarray([...guarantees], { minLength: 1 }), {
     arbitrary: fc.constant(guarantees),
     weight: 3,
   });
   const blamed = { invalid: 0, unknown: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(unique, subsets, (events, wanted) => {
       const verdict = sessions({ guarantees: wanted }).check(historyOf(events)) as Verdict;
       if (verdict.valid === 'unknown') return;
@@ -179,9 +179,9 @@ it('finds the same sets of broken guarantees as the closure', () => {
   expect(Math.min(...Object.values(blamed))).toBeGreaterThan(tries(3));
 });
 
-it('agrees with the closure, and accepts every linearizable history', () => {
+it('agrees with the closure, and accepts every linearizable history', async () => {
   const seen = { invalid: 0, valid: 0, unknown: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(unique, (events) => {
       const { valid } = verdictOn(events);
       seen[valid]++;

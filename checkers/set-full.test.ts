@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/history/event.ts';
@@ -163,8 +163,8 @@ function reference(events: readonly OpEvent[]) {
   return counts;
 }
 
-it('agrees with looking for every element in every read', () => {
-  fc.assert(
+it('agrees with looking for every element in every read', async () => {
+  await fc.assert(
     fc.property(anyHistory(exchange, 30), fc.nat(50), (unmarked, firstFinal) => {
       const events = markFinalReads(unmarked, firstFinal);
       const expected = reference(events);

@@ -30,7 +30,7 @@ import type { QueueOptions } from './total-queue.ts';
 
 export interface SetFullOptions extends Pick<QueueOptions, 'delivery'> {
   /** Whether a stale read is allowed. Default: it is a violation, except in broadcast histories. */
-  readonly staleReads?: 'convict' | 'allow';
+  readonly staleReads?: 'forbid' | 'allow';
 }
 
 interface Analysis extends Tallies<'lost' | 'stale' | 'duplicated' | 'unexpected'> {
@@ -69,13 +69,13 @@ export function setFull(options: SetFullOptions & { readonly settleMs?: number }
         ? 'every read showed all elements that were known to be in the set, and no others than were added'
         : 'the last reads showed all elements that were known to be in the set, and no others than were added',
     isIrrevocable: (verdict) =>
-      verdict.details?.staleReads === 'convict' ||
+      verdict.details?.staleReads === 'forbid' ||
       hasViolations('unexpected', 'duplicated')(verdict),
     check(history) {
       const all = operationsOf(history);
       // A broadcast guarantees only eventual delivery.
       const isBroadcast = all.some(({ invoke }) => invoke.op === 'broadcast');
-      const staleReads = wanted ?? (isBroadcast ? 'allow' : 'convict');
+      const staleReads = wanted ?? (isBroadcast ? 'allow' : 'forbid');
       const operations = isBroadcast ? all.map(renameBroadcast) : all;
       const problem =
         describeUnsupportedOps(operations, ['add', 'read']) ?? validateReads(operations);
@@ -103,7 +103,7 @@ export function setFull(options: SetFullOptions & { readonly settleMs?: number }
       };
       return createVerdict({
         checker: 'set-full',
-        violations: staleReads === 'convict' ? { ...violations, stale } : violations,
+        violations: staleReads === 'forbid' ? { ...violations, stale } : violations,
         inconclusiveReasons: listInconclusiveReasons(analysis),
         validSummary: `${invisibleNs.length} elements stayed in the set (${recovered} recovered, ${describeLateness(stale)}, ${neverRead} never read)`,
         details,

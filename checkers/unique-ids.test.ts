@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { historyOf, operationsOf } from '../core/history/history.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
@@ -50,14 +50,14 @@ it('shows at most 16 examples and counts each identifier once', () => {
   expect(details?.duplicated).toMatchObject({ count: 20, leftOut: 4 });
 });
 
-it('agrees with comparing every pair', () => {
+it('agrees with comparing every pair', async () => {
   const exchange = fc.record({
     op: fc.constant('generate'),
     key: fc.constantFrom('a', 'b'),
     value: fc.constant(null),
     answer: fc.nat(6),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(anyHistory(exchange), (events) => {
       const got = operationsOf(historyOf(events)).filter(
         ({ complete }) => complete?.phase === 'ok',

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createTally, maxExamples, createVerdict } from './violations.ts';
 
@@ -8,8 +8,8 @@ const violation = (severity: number, place = 0) => ({
   evidence: { severity, place },
 });
 
-it('keeps the most severe violations in order, and the earliest of equal ones', () => {
-  fc.assert(
+it('keeps the most severe violations in order, and the earliest of equal ones', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(9), { maxLength: 60 }), (severities) => {
       const tally = createTally();
       const all = severities.map(violation);

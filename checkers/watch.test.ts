@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { historyOf } from '../core/history/history.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
@@ -77,12 +77,12 @@ it.each([
   expect(check(text).valid).toBe(expected);
 });
 
-it('accepts any segments of the true stream, and rejects a stream with a missing change', () => {
+it('accepts any segments of the true stream, and rejects a stream with a missing change', async () => {
   const values = [1, 2, 3, 4, 5, 6, 7, 8];
   const changes = values.map((value) => change(value)).join('');
   const pairs = values.map((value) => `[${10 * value},${value}]`);
   const pieces = fc.array(fc.tuple(fc.nat(7), fc.integer({ min: 1, max: 8 })), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(pieces, fc.nat(6), (some, cut) => {
       const answers = some.map(([from, count]) =>
         watched(10 * from, pairs.slice(from, from + count).join()),
@@ -94,9 +94,9 @@ it('accepts any segments of the true stream, and rejects a stream with a missing
   );
 });
 
-it('accepts a stream with deletions after any compaction, and rejects it without one of its events', () => {
+it('accepts a stream with deletions after any compaction, and rejects it without one of its events', async () => {
   const updates = fc.array(fc.boolean(), { minLength: 4, maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(updates, fc.nat(), fc.nat(), (areDeletes, start, cut) => {
       const operations = areDeletes.map((isDelete, at) =>
         isDelete ? deleted(at + 1, at + 1) : change(at + 1),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type History, historyOf, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
@@ -52,7 +52,7 @@ function listReads(history: History) {
 
 it('a register is regular if each read alone is linearizable with the writes', async () => {
   await fc.assert(
-    fc.asyncProperty(anyHistory(exchange, 14), async (events) => {
+    fc.property(anyHistory(exchange, 14), async (events) => {
       const history = historyOf(events);
       const reads = listReads(history);
       const isRegular = reads.every((own) =>
@@ -71,7 +71,7 @@ it('a register is regular if each read alone is linearizable with the writes', a
 
 it('a cache is correct if each value that it returns had been sent in a write that did not fail', async () => {
   await fc.assert(
-    fc.asyncProperty(anyHistory(exchange), async (events) => {
+    fc.property(anyHistory(exchange), async (events) => {
       const history = historyOf(events);
       const writes = operationsOf(history).filter(
         ({ invoke, complete }) => invoke.op === 'write' && complete?.phase !== 'fail',

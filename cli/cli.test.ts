@@ -143,7 +143,7 @@ describe('a run whose files were damaged', () => {
   const plan = planned(',"system":"raft","workload":"register"');
   it.each([
     ['{', undefined, 'expected JSON in'],
-    [planned(''), '', 'expected a test.json of schema 1'],
+    [planned(''), '', 'expected a result of schema 1 or 2'],
     [plan, undefined, "expected the run's history.jsonl"],
     [plan, '{"index"\n{}\n', 'history.jsonl:3: expected }'],
   ])('is rejected with code 254: %s, %s', async (test, history, expected) => {
@@ -225,8 +225,8 @@ describe('dtest', () => {
 
   it.each([
     ['{ nodse: 3 }', '"nodse"'],
-    ['{ nodes: "three" }', 'to be an integer, got "three"'],
-    ['{ nodes: 0 }', 'greater than or equal to 1'],
+    ['{ nodes: "three" }', 'to be an integer of at least 1 and at most 2000, got "three"'],
+    ['{ nodes: 0 }', 'to be an integer of at least 1'],
     ['{ time: 30 }', 'expected a duration for --time'],
     ['{ set: ["color=red"] }', 'expected a setting of raft'],
     ['{ time: { s: 3 } }', 'expected "time" to be a string, a number or an array'],

@@ -231,12 +231,11 @@ describe('every command and entry point of the tarball', () => {
     expect(await dtest('compare latest latest')).toContain('throughput');
   });
 
-  it('remember makes the bug of a run known, and replay searches for it', async () => {
+  it('remember refuses a bug that needs no fault, and replay searches for it', async () => {
     const flags = '-w sim -n 3 -t 1s --rate 100 --keys 1 --nemesis none --reads local --seed 1';
     await dtest(`run rw ${flags}`, [1]);
-    expect(await dtest('remember latest --budget 4')).toContain('dtest-bugs');
+    await dtest('remember latest --budget 4', [254]);
     expect(await dtest('replay latest --set reads=index --budget 2', [2])).toContain('a fix needs');
-    rmSync(join(cwd, 'dtest-bugs'), { recursive: true });
   });
 
   it('shrink reduces a history', async () => {
@@ -255,11 +254,12 @@ describe('every command and entry point of the tarball', () => {
   });
 
   it('an async node asks for the bundler, and then runs in the simulator and natively', async () => {
+    // In the project's root, it would become the default system of the other tests.
     cpSync(
       join(root, 'systems/bundled/async-node/testing/relay.node.js'),
-      join(cwd, 'relay.node.js'),
+      join(cwd, 'relay/relay.node.js'),
     );
-    const line = 'run --system relay.node.js -t 1s --rate 30 --nemesis none --world';
+    const line = 'run --system relay/relay.node.js -t 1s --rate 30 --nemesis none --world';
     await dtest(`${line} sim`, [254]);
     await install(cwd, 'rolldown');
     for (const world of ['sim', 'local'])

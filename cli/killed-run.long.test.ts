@@ -67,7 +67,7 @@ it('the valid verdict that an earlier report gave a killed run is disregarded', 
   expect([exitCode, (await dtest('check', path)).exitCode]).toEqual([0, 0]);
   const results = JSON.parse(read(path, 'results.json')) as object;
   const reason = 'all is linearizable; dtest itself was killed before the end';
-  writeFileSync(join(path, 'results.json'), JSON.stringify({ ...results, reason }));
+  writeFileSync(join(path, 'results.json'), JSON.stringify({ ...results, schema: 1, reason }));
   await expectNoCommandToPass(path);
   expect((await dtest('report', path)).stdout).toMatch(/^\W*UNKNOWN/);
   expect((await dtest('replay', path)).stdout).toContain('the saved run was aborted');

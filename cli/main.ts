@@ -4,7 +4,7 @@ import { exitCodeAfterFailedWrite, exitCodes } from '../core/verdict/exit-codes.
 import { formatParseError } from './shared/parse-errors.ts';
 import { exitAfterHealing, exitWhenIdle } from '../api/exit-after-healing.ts';
 import { messageOf } from '../core/failure.ts';
-import { tellHost } from '../core/host/handover.ts';
+import { tellHost } from '../core/host/host-exchange.ts';
 import { commands } from './commands.ts';
 import { dispatch } from './dispatch.ts';
 import { getErrorExitCode } from './shared/errors.ts';

@@ -21,7 +21,7 @@ describe('--help', () => {
     'of %s names every value and groups all flags or none',
     async (name) => {
       const help = await showHelp(name, 'all');
-      expect(help).not.toMatch(/=<(value|option)>|convict|GLOBAL/);
+      expect(help).not.toMatch(/=<(value|option)>|GLOBAL/);
       expect(/^FLAGS$/m.test(help)).toBe(!/^\w+ FLAGS$/m.test(help));
     },
   );

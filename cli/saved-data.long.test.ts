@@ -52,7 +52,7 @@ beforeAll(async () => {
   const system = `import { execSync } from 'node:child_process';
 export default {
   name: 'tickets',
-  at: ${JSON.stringify(staging.addresses)},
+  addresses: ${JSON.stringify(staging.addresses)},
   settings: { label: 'plain' },
   client: { generate: ({ key }, node) => (execSync(': ' + node.settings.label + ' ' + key), 7) },
   workloads: [{ name: 'issue', operations: { generate: null }, checker: 'unique-ids' }],

@@ -41,11 +41,9 @@ function describeViolation(violation: LinkedViolation): CauseViolation {
   const { id, kind, finding, scene, summary, node } = violation;
   const atNs = kind === 'outage' ? (finding?.atNs ?? Infinity) : violation.atNs;
   const failure = finding === undefined ? classifyFailure(scene.part) : null;
-  const formerSignature = finding?.formerCause ?? failure?.formerSignature;
   const seen = {
     id,
     signature: finding?.cause ?? failure?.signature ?? scene.part.checker,
-    ...(formerSignature !== undefined && { formerSignature }),
     ...(isRule(violation) && { isRule: true as const }),
     ...(finding?.isUnnamed && { isUnnamed: finding.isUnnamed }),
     ...(finding?.unreadSignal !== undefined && { unreadSignal: finding.unreadSignal }),

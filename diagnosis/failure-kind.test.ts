@@ -17,7 +17,7 @@ const whole = (...parts: readonly Verdict[]): Verdict => ({
   parts,
 });
 
-const fine: Verdict = { checker: 'vacuity', valid: 'valid', summary: 'faults that bit' };
+const fine: Verdict = { checker: 'vacuity', valid: 'valid', summary: 'effective faults' };
 
 interface Shown {
   readonly sentence?: string;
@@ -102,7 +102,11 @@ describe('failureKindOf', () => {
   });
 
   it('names the worst finding of a checker that counts', () => {
-    const details = { lost: { count: 3, examples: [] }, stale: { count: 1, examples: [] } };
+    const details = {
+      worstKind: 'lost',
+      lost: { count: 3, examples: [] },
+      stale: { count: 1, examples: [] },
+    };
     const verdict = invalid(
       'set-full',
       'element 7, added by 3.2 s, … (lost: 3, stale: 1)',

@@ -1,7 +1,6 @@
 import type { Anomaly } from '../checkers/transactions/anomaly.ts';
 import { type Level, findRuledOutLevels } from '../checkers/transactions/levels.ts';
 import type { LinearizabilityFailure, TransactionCycle } from '../core/verdict/evidence.ts';
-import { findFirstCountedKind, omitGuarantees } from '../core/verdict/old-verdicts.ts';
 import type { InvariantViolation } from '../core/protocol/invariant.ts';
 import { type JsonObject, isObject } from '../core/json.ts';
 import { type Verdict, findDecidingPart } from '../core/verdict/verdict.ts';
@@ -17,8 +16,6 @@ export interface FailureKind {
    * replays and shrinking all take it for "the same failure".
    */
   readonly signature: string;
-  /** The signature that dtest 0.4.0 gave it. Absent if that is the same. */
-  readonly formerSignature?: string;
   /** One failure of this kind in a sentence, with values, nodes and times. */
   readonly summary: string;
   /**
@@ -33,21 +30,13 @@ export interface FailureKind {
  * shows as a stale read or as a lost write depending on the operations that happen to follow.
  */
 export function classifyFailure(verdict: Verdict): FailureKind | null {
-  const part = findDecidingPart(verdict);
-  if (part === null) return null;
-  const deciding = omitGuarantees(part);
+  const deciding = findDecidingPart(verdict);
+  if (deciding === null) return null;
   const { checker } = deciding;
   const { what, atNs, summary = deciding.summary } = classifyEvidence(deciding);
   const cause = deciding.details?.findingCause;
   const signature = typeof cause === 'string' ? cause : `${checker}${what}`;
-  const former = isCustom(deciding) ? `${checker}: ${classifyReason(summary)}` : signature;
-  return {
-    checker,
-    signature,
-    ...(former !== signature && { formerSignature: former }),
-    summary,
-    atNs,
-  };
+  return { checker, signature, summary, atNs };
 }
 
 /** Returns the signature of an invalid verdict, or null for another. */
@@ -113,11 +102,10 @@ function anomalyIn(_: Verdict, details: JsonObject): Classification | null {
   return { what: `: ${anomaly}`, atNs: ends.length === 0 ? null : Math.min(...ends) };
 }
 
-/** A checker that counts findings by kind names the worst. In older runs, only its summary does. */
-function findingIn(verdict: Verdict, details: JsonObject): Classification | null {
-  const worst =
-    typeof details.worstKind === 'string' ? details.worstKind : findFirstCountedKind(verdict);
-  return worst === undefined || details[worst] === undefined
+/** A checker that counts findings by kind names the worst. */
+function findingIn(_: Verdict, details: JsonObject): Classification | null {
+  const worst = details.worstKind;
+  return typeof worst !== 'string' || details[worst] === undefined
     ? null
     : { what: `: ${worst}`, atNs: null };
 }

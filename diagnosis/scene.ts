@@ -11,6 +11,7 @@ import { type Counterexample, findCounterexample } from './evidence/witness.ts';
 import { type RoleChange, listRoleChanges } from './roles.ts';
 import type { Focus, RunTrace } from './trace.ts';
 import type { TimelineEvent } from '../core/run/timeline.ts';
+import type { NodePlan } from '../core/cluster/world-traits.ts';
 
 /** Everything that is known about a failed run. Only the history and the verdict are required. */
 export interface Records {
@@ -18,7 +19,8 @@ export interface Records {
   readonly results: Pick<Results, 'verdict'> &
     Partial<Pick<Results, 'reason' | 'stats' | 'findings' | 'causes'>>;
   readonly plan?:
-    | (Pick<Plan, 'timeoutMs' | 'conditions' | 'roles' | 'faults' | 'hasOpaqueNodes'> &
+    | (NodePlan &
+        Pick<Plan, 'timeoutMs' | 'conditions' | 'roles' | 'faults'> &
         Partial<Pick<Plan, 'nodes' | 'concurrency'>>)
     | undefined;
   /** `originAt` is the wall-clock time at which the run's clock read 0. */
@@ -120,15 +122,15 @@ function createFocus({ witness, followed }: Counterexample, core: readonly Opera
       ...find(/\bkey "?([\w:/-]+)/gu),
     ]),
   ].filter((key) => key !== '');
-  const ofKey = (key: string): string => `(?:\\bkey |\\()${escape(key)}(?![\\w/])`;
+  const ofKey = (key: string): string => `(?:\\bkey |\\()${RegExp.escape(key)}(?![\\w/])`;
   const values = [
     ...followed.map(
       ({ key, value }) =>
-        `${ofKey(key)}[^()]*?(?<![\\w/.#])(?<!term |view |epoch |slot |stamp )${escape(JSON.stringify(value))}(?![\\w/.])`,
+        `${ofKey(key)}[^()]*?(?<![\\w/.#])(?<!term |view |epoch |slot |stamp )${RegExp.escape(JSON.stringify(value))}(?![\\w/.])`,
     ),
     ...transfers.map(({ key, amount }) => `${ofKey(key)}, -?${JSON.stringify(amount)}\\)`),
     ...positions.map((position) => `(?:#|\\bslot )${position}\\b`),
-    ...find(/\b(n\d+\/\w{3})\w*\/\d+/gu).map(escape),
+    ...find(/\b(n\d+\/\w{3})\w*\/\d+/gu).map((id) => RegExp.escape(id)),
   ];
   return {
     keys: [...keys, ...positions.map((position) => `#${position}`)],
@@ -140,10 +142,6 @@ function createFocus({ witness, followed }: Counterexample, core: readonly Opera
 function createMatcher(patterns: readonly string[]): (text: string) => boolean {
   const pattern = new RegExp(patterns.join('|'), 'u');
   return (text) => patterns.length > 0 && pattern.test(text);
-}
-
-function escape(text: string): string {
-  return text.replaceAll(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
 }
 
 /** Finds the first operation that shows the damage. */

@@ -1,3 +1,4 @@
+import { isLogEntry } from '../core/protocol/state-labels.ts';
 import type { StateSummary } from '../core/protocol/state-summary.ts';
 
 /** The steps of a simulation's nodes up to a violation. Times are on the run's clock. */
@@ -66,7 +67,7 @@ export interface Focus {
 export function listChanges(before: StateSummary, after: StateSummary): Change[] {
   return [...new Set([...Object.keys(after), ...Object.keys(before)])]
     .map((name) => ({ name, from: before[name], to: after[name] }))
-    .filter(({ name, from, to }) => from !== to && (to !== undefined || !name.startsWith('#')));
+    .filter(({ name, from, to }) => from !== to && (to !== undefined || !isLogEntry(name)));
 }
 
 /** Formats a change: `vote: n1 → n2`, or `#7 = set(1, 5)` if the field is new. */

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { getHomeDirectory } from '../core/host/platform.ts';
+import { readTextFile } from '../core/host/text-file.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -34,7 +34,7 @@ export function readProxyArguments(
 /** Reads a JSON file. Returns undefined if it is missing or malformed. */
 export function readJson(path: string): unknown {
   try {
-    return JSON.parse(readFileSync(path, 'utf8'));
+    return JSON.parse(readTextFile(path));
   } catch {
     return undefined;
   }

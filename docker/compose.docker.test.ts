@@ -123,7 +123,7 @@ it("builds leave the user's tags alone, and services run what was built", async 
   const system = await loadCompose(
     `
 services:
-  named: { image: ${runId}-release, pull_policy: build, build: ${build('named')} }
+  named: { image: ${runId}-release, build: ${build('named')} }
   unnamed: { build: ${build('unnamed')} }
   sibling: { image: ${runId}-release }
 `,
@@ -152,8 +152,9 @@ services:
   );
   expect(system.warnings).toEqual([]);
   await using _cluster = await start(system);
-  removeImagesAtEnd(reference, `${runId}-foreign`);
-  for (const name of [reference, `${runId}-foreign`]) {
+  const names = [reference, await getImageOf('n2')];
+  removeImagesAtEnd(...names);
+  for (const name of names) {
     expect(await new Docker().getImage(name).inspect()).toMatchObject({ Architecture: 's390x' });
   }
 });

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { Node, Pausable, CpuLimit } from '../core/cluster/cluster.ts';
+import type { Node, Pausable, CpuLimit, ContainerInspection } from '../core/cluster/cluster.ts';
 import type { LogChunk, Monitored } from '../core/cluster/incarnation.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { StartKind } from '../core/cluster/incarnation-start.ts';
@@ -15,7 +15,8 @@ const killTimeoutMs = 10_000;
 const freezeTimeoutMs = 30_000;
 const killedCode = 137;
 
-export interface ContainerNode extends Node, Monitored, Pausable, CpuLimit, Stoppable {
+export interface ContainerNode
+  extends Node, Monitored, Pausable, CpuLimit, Stoppable, ContainerInspection {
   /** Returns the container of the version that the node currently runs. */
   readonly container: () => Docker.Container;
 }

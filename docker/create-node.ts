@@ -98,11 +98,12 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Docker
   const exec = (command: readonly string[]): Promise<string> => execute(node.container(), command);
   const cpu = createCpuControl(node.container);
   const queries = pod.reach.kind === 'published' ? createListeningQueries(holder) : {};
+  const { beforeStart, ...layer } = watchLayer(node, spec);
   const start = async (): Promise<void> => {
+    await beforeStart?.();
     await names?.restoreNames();
     await node.start();
   };
-  const layer = watchLayer(node, spec);
   return addFaultControls(
     {
       ...node,
@@ -110,7 +111,7 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Docker
       ...queries,
       ...names,
       ...layer,
-      ...(names && { start }),
+      ...((names !== undefined || beforeStart !== undefined) && { start }),
       limit,
       storesData,
       exportData,
@@ -145,14 +146,24 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Docker
 function watchLayer(
   node: ContainerNode,
   { options, place, container, data }: NodeSpec,
-): Pick<DockerNode, 'endStart' | 'listDataElsewhere'> {
+): Pick<DockerNode, 'endStart' | 'listDataElsewhere'> & { beforeStart?: () => Promise<void> } {
   if (data === undefined || container?.service === undefined)
     return { endStart: () => Promise.resolve() };
   const files = watchLayerFiles(node.container);
+  let isReady = false;
   return {
-    endStart: () => files.measure(),
+    async endStart() {
+      await files.measure();
+      isReady = true;
+    },
+    async beforeStart() {
+      if (!isReady || (await node.isRunning())) return;
+      // To show a file, Docker mounts the volumes, and so the loop device by its number.
+      if (data.noVolume === null) await data.tool('device');
+      await files.measure();
+    },
     listDataElsewhere: async () =>
-      (await files.listGrown()).filter((path) => includesData([path], options, place)),
+      (await files.listData()).filter((path) => includesData([path], options, place)),
   };
 }
 

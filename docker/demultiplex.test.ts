@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { demultiplex, tailOf } from './demultiplex.ts';
 
@@ -10,9 +10,9 @@ function frame(stream: number, text: string): Buffer {
 }
 
 describe('a container’s output', () => {
-  it('is decoded in order across both streams', () => {
+  it('is decoded in order across both streams', async () => {
     const frames = fc.array(fc.tuple(fc.constantFrom(1, 2), fc.string({ unit: 'grapheme' })));
-    fc.assert(
+    await fc.assert(
       fc.property(frames, (all) => {
         const output = Buffer.concat(all.map(([stream, text]) => frame(stream, text)));
         expect(demultiplex(output)).toBe(all.map(([, text]) => text).join(''));

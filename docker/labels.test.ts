@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { labelFilter, toLabels, parseMark, resourceName } from './labels.ts';
 
@@ -10,8 +10,8 @@ const mark = fc.record({
 });
 
 describe('labels', () => {
-  it('round-trip their mark', () => {
-    fc.assert(
+  it('round-trip their mark', async () => {
+    await fc.assert(
       fc.property(mark, fc.option(fc.string(), { nil: undefined }), (given, node) => {
         expect(parseMark(toLabels(given, node))).toEqual(given);
       }),
@@ -30,8 +30,8 @@ describe('labels', () => {
 });
 
 describe('a name', () => {
-  it('contains only characters that Docker allows', () => {
-    fc.assert(
+  it('contains only characters that Docker allows', async () => {
+    await fc.assert(
       fc.property(fc.string(), (runId) => {
         expect(resourceName(runId, 'n1')).toMatch(/^dtest-[a-zA-Z0-9_.-]*-n1$/);
       }),

@@ -1,18 +1,24 @@
 // Finds the files that a node fills outside its volumes, where no disk fault reaches them.
 //
-// A workload keeps adding keys, so the files that hold its data grow. Programs also rewrite their
-// configuration at each start, and map scratch files, but those keep their size.
+// A workload keeps adding keys, so the files that hold its data grow, or multiply. Programs also rewrite
+// their configuration at each start, unpack a library under a new name, and cache compiled code, but
+// those files keep their size, and appear only once or with a start.
+import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import type { IncomingMessage } from 'node:http';
 import { getStatusCode } from './errors.ts';
 
 export interface LayerFiles {
-  /** Records the sizes of the files, when the cluster has become ready. */
+  /** Records the sizes of the files: when the cluster has become ready, and before each restart. */
   measure(): Promise<void>;
-  /** Lists the files that are larger now. */
-  listGrown(): Promise<string[]>;
+  /** Lists the files that seem to hold data. */
+  listData(): Promise<string[]>;
 }
 
+type Sizes = ReadonlyMap<string, number>;
+
+/** Each measurement delays a restart, and a few show how the files grow. */
+const maxMeasurements = 4;
 /** The Filesystem Hierarchy Standard reserves these for what a program can lose. */
 const transientDirectories = ['/run/', '/var/cache/', '/var/log/'];
 const deletedKind = 2;
@@ -20,16 +26,35 @@ const deletedKind = 2;
 const firstTypeBit = 2 ** 24;
 
 export function watchLayerFiles(getContainer: () => Docker.Container): LayerFiles {
-  let before = new Map<string, number>();
+  const measurements: Sizes[] = [];
   return {
     async measure() {
-      before = await readSizes(getContainer());
+      if (measurements.length < maxMeasurements) measurements.push(await readSizes(getContainer()));
     },
-    async listGrown() {
-      const sizes = [...(await readSizes(getContainer()))];
-      return sizes.flatMap(([path, size]) => (size > (before.get(path) ?? 0) ? path : [])).sort();
-    },
+    listData: async () => findDataFiles([...measurements, await readSizes(getContainer())]),
   };
+}
+
+/** Finds the data among successive measurements. No start lies between the first two. */
+export function findDataFiles(measurements: readonly Sizes[]): string[] {
+  const largest = new Map<string, number>();
+  const grown = new Set<string>();
+  const added = measurements.map((sizes) => {
+    const paths = [...sizes].flatMap(([path, size]) =>
+      size > 0 && !largest.has(path) ? path : [],
+    );
+    for (const [path, size] of sizes) {
+      if (size > (largest.get(path) ?? Infinity)) grown.add(path);
+      largest.set(path, Math.max(size, largest.get(path) ?? 0));
+    }
+    return paths;
+  });
+  const [, whileServing = [], ...later] = added;
+  const filling = new Set(later.flat().map((path) => posix.dirname(path)));
+  const multiplied = whileServing.filter(
+    (path) => later.length === 0 || filling.has(posix.dirname(path)),
+  );
+  return [...new Set([...grown, ...multiplied])].sort();
 }
 
 async function readSizes(container: Docker.Container): Promise<Map<string, number>> {

@@ -43,7 +43,8 @@ async function startServices(
     ([name, mounts]) => [name, { image: helper.reference, volumes: mounts }] as const,
   );
   const file = join(project, 'compose.json');
-  writeFileSync(file, JSON.stringify({ services: Object.fromEntries(services) }));
+  const named = { spool: {}, one: {}, three: {}, settings: {} };
+  writeFileSync(file, JSON.stringify({ services: Object.fromEntries(services), volumes: named }));
   const nodes = Object.keys(volumes).filter((name) => /^n\d$/.test(name));
   const client = http({ read: 'GET /{key}' });
   return world.start({

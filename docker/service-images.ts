@@ -9,7 +9,7 @@ import type { WorldOptions } from '../core/cluster/world.ts';
 import { tailOf } from './demultiplex.ts';
 import { getStatusCode } from './errors.ts';
 import type { Report } from './images/events.ts';
-import { imageId, pullImage } from './images/pull-and-build.ts';
+import { pullImage } from './images/pull-and-build.ts';
 import { contentTag } from './images/tags.ts';
 import type { Labels } from './labels.ts';
 import { killAfterExit } from '../core/host/watchdog.ts';
@@ -37,7 +37,7 @@ export async function prepareServiceImages(
     containers.flatMap(({ build, ...each }) => (build ? [[each.image, { ...each, build }]] : [])),
   );
   const tags = new Map<string, string>();
-  for (const [image, service] of builds) tags.set(image, await ensureBuilt(service, context));
+  for (const [image, service] of builds) tags.set(image, await buildImage(service, context));
   for (const container of containers) {
     if (!builds.has(container.image)) await ensurePlatform(container, context);
   }
@@ -58,16 +58,12 @@ type BuiltService = Container & { readonly build: Build };
  * Returns the image to run. A build never moves a tag of the user's: the next `docker compose up` or
  * `docker push` would use what dtest happened to build.
  */
-async function ensureBuilt(service: BuiltService, context: ImageContext): Promise<string> {
-  const { image, build } = service;
-  const { docker, report, signal } = context;
-  const isTaken = (await imageId(docker, image)) !== undefined;
-  if (build.reusesImage && isTaken && (await hasPlatform(service, context))) {
-    report(`using the existing image ${image}; \`pull_policy: build\` rebuilds it for each run`);
-    return image;
-  }
-  const tag = build.reusesImage && !isTaken ? image : createPrivateTag(service);
-  report(`building image ${image}${tag === image ? '' : ` as ${tag}`} …`);
+async function buildImage(
+  service: BuiltService,
+  { report, signal }: ImageContext,
+): Promise<string> {
+  const tag = createPrivateTag(service);
+  report(`building image ${service.image} as ${tag} …`);
   await runBuild(service, tag, signal);
   return tag;
 }

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assignAddresses, gatewayOf, isOverlapError, overlaps, listSubnets } from './subnets.ts';
 
 describe('the subnets of a pool', () => {
-  it('each appear once, whatever the seed', () => {
-    fc.assert(
+  it('each appear once, whatever the seed', async () => {
+    await fc.assert(
       fc.property(fc.string(), (seed) => {
         const subnets = listSubnets('10.50.16.0/20', seed);
         expect(subnets.toSorted()).toEqual(
@@ -34,14 +34,14 @@ describe('overlap', () => {
     .tuple(fc.integer({ min: 0, max: 255 }), fc.integer({ min: 24, max: 30 }))
     .map(([last, prefix]) => `10.0.0.${String(last)}/${String(prefix)}`);
 
-  it('is sharing an address', () => {
+  it('is sharing an address', async () => {
     const addressesOf = (cidr: string) => {
       const [address = '', prefix = ''] = cidr.split('/');
       const size = 2 ** (32 - Number(prefix));
       const last = Number(address.split('.')[3]);
       return new Set(Array.from({ length: size }, (_, at) => last - (last % size) + at));
     };
-    fc.assert(
+    await fc.assert(
       fc.property(range, range, (one, other) => {
         expect(overlaps(one, other)).toBe(!addressesOf(one).isDisjointFrom(addressesOf(other)));
       }),

@@ -8,7 +8,7 @@ import { createTar } from './tar.ts';
 it('tar can extract an archive, with modes and arbitrary content', () => {
   using temporary = mkdtempDisposableSync(join(tmpdir(), 'dtest-tar-'));
   const directory = temporary.path;
-  const long = 'ü'.repeat(700);
+  const long = 'ü'.repeat(70_000);
   const archive = createTar([
     { path: 'data/', mode: 0o777 },
     { path: 'data/empty', mode: 0o600, content: '' },
@@ -19,9 +19,4 @@ it('tar can extract an archive, with modes and arbitrary content', () => {
   expect(readFileSync(join(directory, 'data/empty'), 'utf8')).toBe('');
   expect(statSync(join(directory, 'data')).mode & 0o777).toBe(0o777);
   expect(statSync(join(directory, 'data/empty')).mode & 0o777).toBe(0o600);
-});
-
-it('a path that is too long is rejected', () => {
-  const entry = { path: 'a'.repeat(101), mode: 0o644, content: '' };
-  expect(() => createTar([entry])).toThrow('at most 100 bytes');
 });

@@ -7,7 +7,7 @@
  * because a fault at a read may still crash a process or leak a connection.
  */
 import type { Statement } from '../core/system/statement.ts';
-import type { Coverage } from '../reports/exploration/exploration.ts';
+import type { Coverage } from '../core/run/exploration.ts';
 import type { Case } from './cases.ts';
 import { type Answer, Footprints, listAnswers, wasOvertaken } from './conflicts.ts';
 import { type FaultKind, getFaultGroup } from './faults.ts';

@@ -1,6 +1,5 @@
 import { UsageError } from '../core/failure.ts';
 import { type FaultKind, faultKinds, resolveFault } from './faults.ts';
-import { addIdMark } from './positions.ts';
 
 /** One way to run a scenario. */
 export interface Case {
@@ -76,13 +75,4 @@ export function prefixRequests(requests: readonly string[], text: string): strin
 export function splitRequests(text: string): Pick<Case, 'requests'> & { readonly rest: string } {
   const [, names, rest = text] = /^\[(.+?)\] (.+)$/.exec(text) ?? [];
   return names === undefined ? { rest } : { requests: names.split(', '), rest };
-}
-
-/** Adapts a pin of dtest 0.1.0, which did not recognize the case's ID in a binary parameter. */
-export function upgradePin({ faults, switches }: Case, labels: ReadonlySet<string>): Case {
-  const marked = switches?.map((each) => ({ ...each, before: addIdMark(each.before, labels) }));
-  return {
-    faults: faults.map((each) => ({ ...each, position: addIdMark(each.position, labels) })),
-    ...(marked && { switches: marked }),
-  };
 }

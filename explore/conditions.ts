@@ -7,7 +7,7 @@ import {
   violated,
 } from '../core/verdict/decision.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import type { Problem, ScenarioResult } from '../reports/exploration/exploration.ts';
+import type { Problem, ScenarioResult } from '../core/run/exploration.ts';
 import { countCases } from '../reports/exploration/steps.ts';
 import { plural } from '../reports/format.ts';
 import {
@@ -17,7 +17,7 @@ import {
   workFinished,
 } from '../runner/verdict/shared-conditions.ts';
 import type { BaselineFacts } from './baseline.ts';
-import type { LogFindings } from './node-watch.ts';
+import type { LogFindings } from './node-problems.ts';
 import { maxSteps } from './trace.ts';
 
 // A scenario is valid if it meets every condition below. docs/reference/command-verdicts.md has a row for

@@ -6,7 +6,7 @@ import {
   isConflicting,
 } from '../core/system/statement.ts';
 import { removeIdentifiers } from '../worlds/statements/text.ts';
-import { replaceGenerated } from './placeholders.ts';
+import { replaceGenerated } from '../core/secrets/generated.ts';
 import { formatPosition } from './positions.ts';
 import type { CaseRun } from './run-case.ts';
 import type { Alternative } from './interleaving.ts';

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration, parseDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
-import type { Phase } from '../reports/exploration/exploration.ts';
+import type { Phase } from '../core/run/exploration.ts';
 import type { CaseClock } from './case-clock.ts';
 import { createSession, discoverInRequest, parseRequest, sendOnce } from './http-client.ts';
 import type { Scenario, ScenarioResponse, ScenarioRole, ScenarioTools } from './scenario.ts';
@@ -31,7 +31,6 @@ export interface ContextOptions {
   readonly onWait: (timeoutMs: number) => void;
   /** Called when a function of `concurrently` ends, with its error if it has one. */
   readonly onOutcome: (error: string | null) => void;
-  readonly onWarning: (message: string) => void;
   readonly onRequest: (request: SentRequest) => void;
 }
 
@@ -129,21 +128,17 @@ const maxPollIntervalMs = 100;
 
 async function pollUntil<Result>(
   check: () => Result | Promise<Result>,
-  { clock, timeoutMs, getSignal, onWait, onWarning }: ContextOptions,
+  { clock, timeoutMs, getSignal, onWait }: ContextOptions,
 ): Promise<Result> {
   onWait(timeoutMs);
   const deadlineMs = clock.elapsedMs + timeoutMs;
   for (let intervalMs = 5; ; intervalMs = Math.min(1.5 * intervalMs, maxPollIntervalMs)) {
     const isLast = clock.elapsedMs >= deadlineMs;
-    let cause: unknown = new Error('the check returned false');
+    let cause: unknown;
     try {
       const result = await check();
-      if (result === 0 || result === null) {
-        onWarning(
-          `a check of \`eventually\` returned ${String(result)}, which counts as success; to keep waiting, return false or throw`,
-        );
-      }
-      if (result !== false) return result;
+      if (result !== false && result !== 0 && result !== null) return result;
+      cause = new Error(`the check returned ${String(result)}`);
     } catch (error) {
       if (error instanceof UsageError) throw error;
       cause = error;

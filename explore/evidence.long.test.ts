@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { UsageError } from '../core/failure.ts';
 import { forgetSecrets } from '../core/secrets/mask.ts';
-import type { Exploration } from '../reports/exploration/exploration.ts';
+import type { Exploration } from '../core/run/exploration.ts';
 import { type SystemDefinition, defineSystem } from '../systems/custom/definition.ts';
 import { type ExploreOptions, explore } from './explore.ts';
 import type { Scenario } from './scenario.ts';
@@ -39,17 +39,24 @@ async function run(
   return { ...scenarios[0], path };
 }
 
-it('any request arrives whole, and a check that returns 0 and a missing log are warnings', async () => {
-  const scenario: Scenario<'web'> = async ({ web, eventually }) => {
+it('any request arrives whole, and a missing log is no pass', async () => {
+  const scenario: Scenario<'web'> = async ({ web }) => {
     await web.request('GET /');
     const { body } = await web.request('DELETE /ü/日%2F {"id": 7}');
     expect(body).toEqual(['/%C3%BC/%E6%97%A5%2F', '{"id": 7}']);
-    await eventually(() => 0);
   };
   expect(await run(scenario, { logs: ['none.log'] })).toMatchObject({
-    valid: 'valid',
-    warnings: [expect.stringContaining('returned 0'), expect.stringContaining('none.log')],
+    valid: 'unknown',
+    reason: expect.stringContaining('none.log') as unknown,
   });
+});
+
+it.each([0, null])('`eventually` waits while its check returns %s', async (result) => {
+  const { valid, reason } = await run(async ({ web, eventually }) => {
+    await web.request('GET /');
+    await eventually(() => result, { timeout: '20ms' });
+  });
+  expect([valid, reason]).toEqual(['unknown', expect.stringContaining(`returned ${result}`)]);
 });
 
 it('a missing log is unknown if patterns are declared', async () => {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Exploration, ScenarioResult } from '../reports/exploration/exploration.ts';
+import type { Exploration, ScenarioResult } from '../core/run/exploration.ts';
 import {
   type DefinedSystem,
   type RoleDefinition,

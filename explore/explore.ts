@@ -1,30 +1,32 @@
 import { randomInt } from 'node:crypto';
-import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { nodeIds } from '../core/cluster/node-id.ts';
 import { formatRoles } from '../core/system/roles.ts';
 import { maskData, maskError, maskSecrets } from '../core/secrets/mask.ts';
 import { type System, getDefaultNodes } from '../core/system/system.ts';
 import { mergeValidity } from '../core/verdict/verdict.ts';
-import type { Exploration, ScenarioResult } from '../reports/exploration/exploration.ts';
+import type { Exploration, ScenarioResult } from '../core/run/exploration.ts';
 import { formatExploration } from '../reports/exploration/text.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
 import { tryWriteArtifacts } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
-import { readLogs, saveLogsOnDispose } from '../runner/logs/read.ts';
+import { type SessionTest, openSession } from '../runner/session.ts';
 import { waitUntilReady } from '../runner/phases/prepare-cluster.ts';
 import type { DefinedSystem } from '../systems/custom/definition.ts';
 import { parseDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
 import { validateOptions } from '../api/options/accept.ts';
+import { openWorkDirectory } from '../api/work-directory.ts';
 import { ownerMark } from '../api/owner.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { realClock } from '../api/real-clock.ts';
 import { findSystem } from '../api/registry/find-system.ts';
 import { getCurrentProject } from '../api/saved-data/project.ts';
 import { createRunId } from '../api/run/run-id.ts';
-import { parseSetting, resolveSettings } from '../api/plan/settings.ts';
+import type { TestFlags } from '../api/plan/options.ts';
+import { overrideFlags } from '../api/plan/resolve-test.ts';
+import { listTestSettings, planSession } from '../api/plan/session-plan.ts';
+import { type GivenSetting, resolveSettings } from '../api/plan/settings.ts';
 import { removeLeftovers } from '../api/worlds/clean-worlds.ts';
 import { assertValidSettings, assertWorldSupported } from '../api/worlds/compatibility.ts';
 import { chooseWorld } from '../api/worlds/worlds.ts';
@@ -77,6 +79,8 @@ const idRange = [1_000_000_000, 1_400_000_000] as const;
 interface ScenarioSource {
   /** The file that exports the scenarios. */
   readonly file?: string;
+  /** The options of the project's configuration, which the others override. Default: none. */
+  readonly configured?: TestFlags;
   /** Replaces the option `pin`, which applies to every scenario. */
   readonly pinsByScenario?: ReadonlyMap<string, readonly Case[]> | undefined;
   /** Added to those of each scenario that does not fail. */
@@ -89,18 +93,27 @@ export async function exploreScenarios(
   scenarios: Readonly<Record<string, Scenario | RequestList>>,
   all: ExploreOptions & ScenarioSource,
 ): Promise<Exploration> {
-  const { file, pinsByScenario, warnings = [], signal, onProgress, onNote, ...flags } = all;
+  const {
+    file,
+    configured = {},
+    pinsByScenario,
+    warnings = [],
+    signal,
+    onProgress,
+    onNote,
+    ...flags
+  } = all;
   const startedAt = new Date();
   const options = validateOptions(exploreOptions, flags);
   const limits = { ...parseLimits(options), pinsByScenario };
   const system = await findSystem(given);
   assertExplorable(system);
   assertValidLists(scenarios, system);
-  const settings = resolveSettings(system, (options.set ?? []).map(parseSetting));
-  const topology = { nodes: getDefaultNodes(system), roles: system.traits?.roles ?? [] };
-  assertValidSettings(system, settings, topology.nodes);
-  // Only the local world has statement proxies.
-  assertWorldSupported(system, 'local');
+  const { plan, settings } = planExploration(
+    system,
+    overrideFlags(configured, { set: options.set }),
+  );
+  const topology = { nodes: plan.nodes, roles: system.traits?.roles ?? [] };
   const { world } = await chooseWorld('local', system);
   onNote?.(
     `dtest explore · ${system.name}${topology.nodes === 0 ? '' : ` · ${formatRoles(topology.roles)}`}`,
@@ -114,33 +127,19 @@ export async function exploreScenarios(
   const nameNodes = createNodeNamer(topology);
   try {
     await using undo = new AsyncDisposableStack();
-    const workDir = resolve(directory.path, 'work');
-    await mkdir(workDir);
-    undo.defer(() => rm(workDir, { recursive: true, force: true }));
+    const workDir = undo.use(await openWorkDirectory(directory.path, world.name)).path;
     onProgress?.('starting the system');
     const onLog = (node: string, log: string) =>
       saveLog(directory.path, node, placeholders.hide(maskSecrets(log)));
-    const cluster = undo.use(
-      await world.start({
-        runId: createRunId('explore', system.name),
-        owner: ownerMark(),
-        keep: false,
-        nodes: nodeIds(topology.nodes),
-        system,
-        settings,
-        linkFaults: false,
-        statements: true,
-        workDir,
-        signal,
-        onLog,
-      }),
-    );
-    const test = { system, plan: { settings }, clock: realClock };
-    undo.use(saveLogsOnDispose(cluster, test, onLog));
-    undo.defer(() => system.driver.close?.());
+    const runId = createRunId('explore', system.name);
+    const cluster = { runId, owner: ownerMark(), keep: false, workDir };
+    const test = { system, world, plan, clock: realClock, cluster };
+    const listener = { signal, onLog, onNote: (line: string) => onNote?.(nameNodes(line)) };
+    const needs = { linkFaults: false, statements: true };
+    const session = undo.use(await openSession(test, needs, listener));
     const launchedMs = performance.now();
-    await waitUntilReady(test, cluster, { signal, onNote: (line) => onNote?.(nameNodes(line)) });
-    const testbed = undo.use(new Testbed(test, cluster, await readLogs(cluster.nodes, test)));
+    await waitUntilReady(session, listener);
+    const testbed = undo.use(new Testbed(session, await session.watch(), await session.watch()));
     testbed.startMs = performance.now() - launchedMs;
     results = await searchAll(scenarios, { ...limits, testbed, placeholders, signal }, onProgress);
   } catch (error) {
@@ -150,7 +149,7 @@ export async function exploreScenarios(
   }
 
   const exploration: Exploration = maskData({
-    schema: 1,
+    schema: 2,
     valid: mergeValidity(results.map(({ valid }) => valid)),
     system: system.name,
     startedAt: startedAt.toISOString(),
@@ -159,11 +158,26 @@ export async function exploreScenarios(
     scenarios: results.map((each) =>
       each.valid === 'invalid' ? each : { ...each, warnings: [...each.warnings, ...warnings] },
     ),
-    inputs: recordInputs(options, file),
+    inputs: recordInputs(options, settings, plan, file),
   });
   const unwritten = await saveExploration(exploration);
   for (const line of unwritten) onNote?.(`warning: ${line}`);
   return exploration;
+}
+
+/** Returns the plan of the cluster, and the settings that are not defaults. */
+function planExploration(
+  system: System,
+  flags: TestFlags,
+): { readonly plan: SessionTest['plan']; readonly settings: readonly GivenSetting[] } {
+  const given = listTestSettings(system, flags);
+  const settings = resolveSettings(system, given);
+  const nodes = getDefaultNodes(system);
+  assertValidSettings(system, settings, nodes);
+  // Only the local world has statement proxies.
+  assertWorldSupported(system, 'local');
+  const { plan } = planSession(system, flags, { world: 'local', settings });
+  return { plan: { ...plan, nodes }, settings: given };
 }
 
 async function searchAll(

@@ -5,7 +5,7 @@ import {
   clientCaller,
   getCanonicalShape,
 } from '../core/system/statement.ts';
-import { replaceGenerated } from './placeholders.ts';
+import { replaceGenerated } from '../core/secrets/generated.ts';
 import { type ClaimTest, type Position, Positions, mentionsId } from './positions.ts';
 import type { CaseRun } from './run-case.ts';
 import { SessionLocks } from './session-locks.ts';

@@ -1,22 +1,27 @@
 // What a pin needs besides its scenario: how an exploration records it, and the command that has it.
 import { relative, resolve } from 'node:path';
 import { formatArguments } from '../api/options/arguments.ts';
-import { parseSetting } from '../api/plan/settings.ts';
+import type { Promises } from '../api/plan/promises.ts';
+import type { GivenSetting } from '../api/plan/settings.ts';
 import { getCurrentProject } from '../api/saved-data/project.ts';
 import type { Completed, Option } from '../core/options/option.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
-import type { Exploration, ExplorationInputs } from '../reports/exploration/exploration.ts';
+import type { Exploration, ExplorationInputs } from '../core/run/exploration.ts';
 import type { PinFormat } from '../reports/exploration/text.ts';
 import { exploreOptions } from './options.ts';
 
 /** `file` is the file of the scenarios, if they came from one. */
 export function recordInputs(
   options: Completed<typeof exploreOptions>,
+  settings: readonly GivenSetting[],
+  { expectedExits, logViolations }: Promises,
   file?: string,
 ): ExplorationInputs {
   return {
     ...(file !== undefined && { file: relative(getCurrentProject(), file) }),
-    settings: Object.fromEntries((options.set ?? []).map(parseSetting)),
+    settings: Object.fromEntries(settings),
+    ...(expectedExits && { expectedExits }),
+    ...(logViolations && { logViolations }),
     durations: pickDurations(options),
   };
 }

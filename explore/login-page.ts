@@ -6,7 +6,7 @@
 import { tryParseJson } from '../core/json.ts';
 import { generalize } from './conflicts.ts';
 import type { SentRequest } from './context.ts';
-import { replaceGenerated } from './placeholders.ts';
+import { replaceGenerated } from '../core/secrets/generated.ts';
 import { mentionsId } from './positions.ts';
 import type { CaseRun } from './run-case.ts';
 import type { Scenario, ScenarioResponse } from './scenario.ts';

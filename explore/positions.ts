@@ -27,27 +27,15 @@ export type ClaimTest = (statement: Statement, label: string) => boolean;
 
 const claimMark = ' in request';
 const idMark = ' for id';
-/** What can follow a shape in a pin. */
-const shapeEnd = /^(?:$| for id| in request| with rows| #| \+)/;
 
 /** Whether a label is that of a statement that mentions the ID of its case. */
 export function mentionsId(label: string): boolean {
   return label.endsWith(idMark);
 }
 
-/** Adds the mark of the ID to a pinned position, if the scenario's statements have that label only with it. */
-export function addIdMark(position: string, labels: ReadonlySet<string>): string {
-  const [, step = '', label = '', count = ''] =
-    /^(\d+ sends )?(.*?)(?: with rows)?( #\d+)?$/.exec(position) ?? [];
-  return labels.has(label + idMark) && !labels.has(label)
-    ? step + label + idMark + count
-    : position;
-}
-
 export class Positions {
   readonly #id: number;
   readonly #getRole: (node: string) => string;
-  readonly #pin: string;
   readonly #counts = new Map<string, number>();
   /** By connection, the last statement with rows in its open transaction. */
   readonly #lastEffects = new Map<number, string>();
@@ -55,13 +43,7 @@ export class Positions {
   /** The connections whose open transaction has a claimed statement. */
   readonly #claimed = new Set<number>();
 
-  constructor(
-    id: number,
-    getRole: (node: string) => string,
-    pin = '',
-    isClaimed: ClaimTest = () => false,
-  ) {
-    this.#pin = pin;
+  constructor(id: number, getRole: (node: string) => string, isClaimed: ClaimTest = () => false) {
     this.#isClaimed = isClaimed;
     this.#id = id;
     this.#getRole = getRole;
@@ -76,7 +58,8 @@ export class Positions {
   countAfter(statement: Statement, reply: StatementReply): Position {
     const hasRows = (reply.rows ?? 0) > 0;
     const label = this.getLabel(statement);
-    if (hasRows) this.#lastEffects.set(statement.connection, this.#formatShape(statement));
+    if (hasRows)
+      this.#lastEffects.set(statement.connection, abbreviate(getCanonicalShape(statement)));
     const isDistinct = hasRows && !this.#mentionsId(statement);
     return this.#count('after', isDistinct ? `${label} with rows` : label);
   }
@@ -92,20 +75,10 @@ export class Positions {
   #getPlainLabel(statement: Statement): string {
     const { caller, callee, shape, connection } = statement;
     if (statement.transaction === 'idle') this.#lastEffects.delete(connection);
-    const label = `${this.#getRole(caller)}>${this.#getRole(callee)} ${this.#formatShape(statement)}`;
+    const label = `${this.#getRole(caller)}>${this.#getRole(callee)} ${abbreviate(getCanonicalShape(statement))}`;
     if (this.#mentionsId(statement)) return label + idMark;
     const effect = shape.includes(' ') ? undefined : this.#lastEffects.get(connection);
     return effect === undefined ? label : `${label} of ${effect}`;
-  }
-
-  /** A pin may also have the aliases as the application wrote them. */
-  #formatShape(statement: Statement): string {
-    const written = abbreviate(statement.shape);
-    const isPinned = this.#pin
-      .split(` ${written}`)
-      .slice(1)
-      .some((rest) => shapeEnd.test(rest));
-    return isPinned ? written : abbreviate(getCanonicalShape(statement));
   }
 
   #mentionsId({ text, parameters }: Statement): boolean {

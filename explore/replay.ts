@@ -12,16 +12,16 @@ import {
 } from '../api/saved-data/trust.ts';
 import { UsageError } from '../core/failure.ts';
 import { lookUp } from '../core/collections/lookup.ts';
-import type { Exploration } from '../reports/exploration/exploration.ts';
+import type { Exploration } from '../core/run/exploration.ts';
 import { resultKinds } from '../results/kinds.ts';
 import { parsePin } from './cases.ts';
 import { exploreScenarios } from './explore.ts';
 import { pickDurations } from './inputs.ts';
 import { loadScenarios } from './load-file.ts';
-import { openExploration } from './save.ts';
+import { readExploration } from './read-exploration.ts';
 
 const unknownSettings =
-  'an earlier dtest saved the exploration without its settings, so a case that passes now may not be fixed; repeat them with --set';
+  'the exploration has not recorded its settings, so a case that passes now may not be fixed; repeat them with --set';
 
 /** Runs the failed and inconclusive cases of a saved exploration again, as a new exploration. */
 export async function replayExploration(
@@ -34,7 +34,7 @@ export async function replayExploration(
   if (options.nemesisFile !== undefined) {
     throw new UsageError('expected --nemesis-file only with a run or a history; leave it out');
   }
-  const saved = await openExploration(path);
+  const saved = await readExploration(path);
   const { inputs } = saved;
   if (world !== 'local')
     throw new UsageError(`expected --world local for an exploration, got ${world}`);
@@ -63,6 +63,7 @@ export async function replayExploration(
     ...progress,
     ...pickDurations(inputs?.durations),
     set: settings,
+    configured: { expectedExit: inputs?.expectedExits, logViolation: inputs?.logViolations },
     store,
     file,
     warnings: inputs === undefined ? [unknownSettings] : [],
@@ -74,7 +75,7 @@ function admitFile({ path, inputs }: Exploration, origin: Origin): string {
   if (inputs?.file !== undefined) return admitSystemFile(inputs.file, origin, getCurrentProject());
   const advice =
     inputs === undefined
-      ? 'an earlier dtest saved it; add --system FILE and each --set of the original command, which its junit.xml shows'
+      ? 'it has not recorded that; add --system FILE and each --set of the original command, which its junit.xml shows'
       : 'a program called `explore`; give that call the `pin` that dtest report shows, or name a file with --system';
   throw new UsageError(
     `expected the exploration in ${path} to name the file of its scenarios, but ${advice}`,

@@ -3,13 +3,13 @@ import { stripVTControlCharacters } from 'node:util';
 import { ExitedAtStart } from '../core/cluster/incarnation.ts';
 import { maskExternalText } from '../core/secrets/mask.ts';
 import type { Statement, StatementConnection } from '../core/system/statement.ts';
-import type { Phase, Problem, Step } from '../reports/exploration/exploration.ts';
+import type { Phase, Problem, Step } from '../core/run/exploration.ts';
 import { NotReady } from '../runner/phases/readiness.ts';
 import { runWithOwner } from '../systems/custom/stray-errors.ts';
 import { formatDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
 import { CaseClock } from './case-clock.ts';
-import { type Case, formatPin } from './cases.ts';
+import type { Case } from './cases.ts';
 import {
   type ContextOptions,
   type SentRequest,
@@ -26,7 +26,7 @@ import { type Site, Trace } from './trace.ts';
 
 export interface CaseOptions
   extends
-    Pick<ContextOptions, 'id' | 'testbed' | 'fixtures' | 'timeoutMs' | 'onWarning'>,
+    Pick<ContextOptions, 'id' | 'testbed' | 'fixtures' | 'timeoutMs'>,
     Pick<SchedulerOptions, 'stallMs' | 'firstStallMs' | 'usualCounts' | 'closeCommitGate'> {
   readonly scenario: Scenario;
   readonly background: ReadonlySet<string>;
@@ -121,7 +121,7 @@ class Execution implements Disposable {
       faults: plan.faults,
       background,
       delayMs,
-      positions: new Positions(id, testbed.getRole, formatPin(plan), options.isClaimed),
+      positions: new Positions(id, testbed.getRole, options.isClaimed),
       scheduler: this.#scheduler,
       onFaultWork: (work) => this.#track(work),
       onStatement: (position) => this.#noteProgress(position),

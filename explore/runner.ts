@@ -1,4 +1,4 @@
-import type { Failure, Problem } from '../reports/exploration/exploration.ts';
+import type { Failure, Problem } from '../core/run/exploration.ts';
 import { type Case, formatPin, inOrder, withoutFaults } from './cases.ts';
 import { listObservedOrder } from './conflicts.ts';
 import { getFaultGroup } from './faults.ts';
@@ -226,7 +226,6 @@ export class Runner {
       isClaimed: idle.isClaimed,
       listLeftLocks: (statements) => idle.locks.listLeft(statements, wasCold || testbed.isCold),
       isUsuallyOpen: (connection, last) => idle.isUsuallyOpen(connection, last),
-      onWarning: (message) => this.warnings.add(message),
       hangMs: usualMs + timeoutMs,
       stallMs,
       firstStallMs: stallMs + (this.isPatient || this.unconfirmed ? timeoutMs / 2 : 0),

@@ -2,16 +2,13 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { getCurrentProject } from '../api/saved-data/project.ts';
 import { containsPath } from '../core/host/contains-path.ts';
-import { UsageError, messageOf } from '../core/failure.ts';
-import { type JsonObject, isObject } from '../core/json.ts';
-import { escapeRegExp } from '../core/secrets/mask.ts';
-import type { Exploration } from '../reports/exploration/exploration.ts';
+import type { Exploration } from '../core/run/exploration.ts';
 import { renderExplorationJunit } from '../reports/exploration/junit.ts';
 import { renderExplorationMarkdown } from '../reports/exploration/markdown.ts';
 import { renderExplorationPage } from '../reports/exploration/page.ts';
 import { resultKinds } from '../results/kinds.ts';
 import { markAsLocal } from '../results/local-mark.ts';
-import { jsonArtifact, readJson, tryWriteArtifacts } from '../results/run-directory.ts';
+import { jsonArtifact, tryWriteArtifacts } from '../results/run-directory.ts';
 import { createPinFormat, formatCommand } from './inputs.ts';
 
 const { marker } = resultKinds.exploration;
@@ -32,7 +29,7 @@ export async function saveExploration(exploration: Exploration): Promise<readonl
   return [...unwritten, ...(await writeReports(exploration))];
 }
 
-/** Leaves `junit.xml`, which is the only record of an older exploration's command. */
+/** Leaves `junit.xml`, which has the command, also of an exploration without `inputs`. */
 export async function writeReports(exploration: Exploration): Promise<readonly string[]> {
   const portable = toPortable(exploration);
   const formatPin = createPinFormat(exploration);
@@ -40,33 +37,6 @@ export async function writeReports(exploration: Exploration): Promise<readonly s
     { path: 'summary.md', content: renderExplorationMarkdown(portable, formatPin) },
     { path: 'report.html', content: await renderExplorationPage(portable, formatPin) },
   ]);
-}
-
-/** Reads a saved exploration as data. Its `path` is where it is now. */
-export async function openExploration(path: string): Promise<Exploration> {
-  const saved = await readJson(join(path, marker)).catch((error: unknown) => {
-    throw new UsageError(messageOf(error));
-  });
-  if (isExploration(saved)) return { schema: 1, ...saved, path };
-  throw new UsageError(
-    `expected an ${marker} of schema 1 in ${path}, got something else; was it written by a newer dtest?`,
-  );
-}
-
-function isExploration(saved: unknown): saved is Exploration {
-  if (!hasVerdict(saved)) return false;
-  const { schema = 1, system, scenarios, inputs = { settings: {} } } = saved;
-  const hasInputs = isObject(inputs) && isObject(inputs.settings);
-  const hasScenarios = Array.isArray(scenarios) && scenarios.every(isScenario);
-  return schema === 1 && typeof system === 'string' && hasInputs && hasScenarios;
-}
-
-function isScenario(saved: unknown): boolean {
-  return hasVerdict(saved) && [saved.cases, saved.failures, saved.warnings].every(Array.isArray);
-}
-
-function hasVerdict(saved: unknown): saved is JsonObject {
-  return isObject(saved) && ['valid', 'invalid', 'unknown'].some((each) => each === saved.valid);
 }
 
 /** Returns an exploration as it is written to files, without the paths of this machine. */
@@ -100,7 +70,7 @@ export function makePathsRelative(text: string, directory: string): string {
   for (const [root, name] of roots) {
     // A project such as /app cannot be told from the path of a request.
     const spellings = [pathToFileURL(root).href, ...(dirname(root) === '/' ? [] : [root])];
-    const pattern = spellings.map((each) => escapeRegExp(each)).join('|');
+    const pattern = spellings.map((each) => RegExp.escape(each)).join('|');
     result = result.replaceAll(
       new RegExp(String.raw`(?<![\w.])(?:${pattern})(?!\.?[\w-])`, 'g'),
       () => name,

@@ -40,7 +40,7 @@ export interface ScenarioTools {
   /** A number below 2³¹ that no other case has. Use it in every key, so that cases share no data. */
   readonly id: number;
   /**
-   * Repeats a check until it neither throws nor returns `false`, and resolves with its result. Default
+   * Repeats a check until it neither throws nor returns `false`, `0` or `null`, and resolves with its result. Default
    * timeout: the option `timeout`.
    */
   readonly eventually: <Result>(

@@ -9,7 +9,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../core/failure.ts';
 import type { Statement } from '../core/system/statement.ts';
-import type { Phase } from '../reports/exploration/exploration.ts';
+import type { Phase } from '../core/run/exploration.ts';
 import { isConditionalAutocommit } from './commit-gate.ts';
 import { Interleaving, type InterleavingOptions } from './interleaving.ts';
 import { type Position, formatPosition } from './positions.ts';

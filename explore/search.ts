@@ -1,12 +1,12 @@
 import { type Decision, decide } from '../core/verdict/decision.ts';
 import { messageOf } from '../core/failure.ts';
-import type { CaseResult, Failure, ScenarioResult } from '../reports/exploration/exploration.ts';
+import type { CaseResult, Failure, ScenarioResult } from '../core/run/exploration.ts';
 import { formatCoverage, formatKinds } from '../reports/exploration/steps.ts';
 import { formatRoughDuration, plural } from '../reports/format.ts';
 import { formatDuration } from '../api/durations.ts';
 import { Agenda, type AgendaOptions } from './agenda.ts';
 import { describeBaseline } from './baseline.ts';
-import { type Case, formatPin, inOrder, upgradePin } from './cases.ts';
+import { type Case, formatPin, inOrder } from './cases.ts';
 import { baselineConditions, scenarioConditions } from './conditions.ts';
 import type { CaseRun } from './run-case.ts';
 import type { Runner, RunnerOptions } from './runner.ts';
@@ -167,8 +167,7 @@ export class Search {
     if (decide(baselineConditions, { ...facts, outcomes }).valid !== 'valid') return;
     this.#loginPage = await this.#runner.findLoginPage(baseline);
     if (pins.length > 0) {
-      const labels = new Set(baseline.sites.map(({ label }) => label));
-      for (const pin of pins) if (!this.#runner.isBroken) await this.#try(upgradePin(pin, labels));
+      for (const pin of pins) if (!this.#runner.isBroken) await this.#try(pin);
     } else {
       this.#agenda.plan(baseline.sites, this.#runner.warmUpSites, baseline.concurrency);
       await this.#search();

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
-import type { Exploration, ScenarioResult } from '../reports/exploration/exploration.ts';
+import type { Exploration, ScenarioResult } from '../core/run/exploration.ts';
 import { defineSystem } from '../systems/custom/definition.ts';
 import { mysql, postgres } from '../systems/databases/roles.ts';
 import { explore } from './explore.ts';

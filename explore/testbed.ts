@@ -11,14 +11,14 @@ import {
   clientCaller,
 } from '../core/system/statement.ts';
 import type { System } from '../core/system/system.ts';
-import type { Logs } from '../runner/logs/read.ts';
+import type { ClusterWatch } from '../runner/cluster-watch.ts';
 import { waitForReadiness } from '../runner/phases/readiness.ts';
-import type { LogSources } from '../runner/logs/read.ts';
+import type { Session } from '../runner/session.ts';
 import { toRoleEndpoint } from '../systems/custom/database-role.ts';
 import type { RoleEndpoint } from '../systems/custom/peer.ts';
 import { type DatabaseClient, openDatabase } from '../systems/databases/database-client.ts';
 import { realClock } from '../api/real-clock.ts';
-import { NodeWatch } from './node-watch.ts';
+import { NodeProblems } from './node-problems.ts';
 
 /** A role as the scenario reaches it: through the proxies. */
 export interface TestbedRole {
@@ -54,9 +54,9 @@ export class Testbed implements AsyncDisposable {
   /** How long the processes took to become ready at first. */
   startMs = 0;
   /** Attributes exits and log lines to cases. */
-  readonly watch: NodeWatch;
+  readonly watch: NodeProblems;
   /** Covers a whole scenario, and so what happens between its cases. */
-  readonly scenarioWatch: NodeWatch;
+  readonly scenarioWatch: NodeProblems;
   /** Sees every reply, also between cases. */
   onReply: ((statement: Statement, reply: StatementReply) => void) | undefined;
   readonly #system: System;
@@ -68,16 +68,19 @@ export class Testbed implements AsyncDisposable {
   readonly #loadedMs = new Map<string, number>();
   #interceptor: StatementInterceptor = {};
 
-  constructor(declarations: LogSources, cluster: Cluster, startupLogs: Logs) {
-    const { system } = declarations;
+  constructor(
+    { test: { system }, cluster }: Session,
+    watch: ClusterWatch,
+    scenarioWatch: ClusterWatch,
+  ) {
     if (cluster.statements === undefined) {
       throw new Error(`expected statement proxies for ${system.name}, got none`);
     }
     const { databases = [] } = system.launch;
     const roles = system.traits?.roles ?? [];
     this.proxies = cluster.statements;
-    this.watch = new NodeWatch(cluster.nodes, declarations, startupLogs);
-    this.scenarioWatch = new NodeWatch(cluster.nodes, declarations, startupLogs);
+    this.watch = new NodeProblems(watch, cluster.nodes, roles);
+    this.scenarioWatch = new NodeProblems(scenarioWatch, cluster.nodes, roles);
     const startTimeoutMs = system.traits?.startTimeoutMs ?? defaultRestartTimeoutMs;
     this.#system = { ...system, traits: { ...system.traits, startTimeoutMs } };
     this.#cluster = cluster;

@@ -8,7 +8,7 @@ import {
   type StatementReply,
 } from '../core/system/statement.ts';
 import { findStatementAction } from '../nemesis/statement-actions.ts';
-import type { Step } from '../reports/exploration/exploration.ts';
+import type { Step } from '../core/run/exploration.ts';
 import type { PlacedFault } from './cases.ts';
 import { type FaultKind, faultKinds } from './faults.ts';
 import type { Position, Positions } from './positions.ts';

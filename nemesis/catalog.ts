@@ -36,7 +36,7 @@ export const faultsInAll: Readonly<Record<WorldName, readonly string[]>> = {
   local: [...onRealNodes, 'membership', 'transfer'],
   docker: [...onRealNodes, 'membership', 'transfer', 'starve'],
   kubernetes: [...onRealNodes, 'delete-pod', 'evict'],
-  there: everywhere,
+  existing: everywhere,
 };
 
 /**

@@ -22,7 +22,7 @@ export const kill: Nemesis = {
       local: 'SIGKILL',
       docker: 'SIGKILL',
       kubernetes: 'SIGKILL, and a new pod that waits until the fault is healed',
-      there: 'your `kill` and `start` hooks',
+      existing: 'your `kill` and `start` hooks',
     },
   },
   effects: { holdsProcess: 'down' },

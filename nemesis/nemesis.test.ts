@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Link } from '../core/cluster/cluster.ts';
 import { type FaultContext, intensities } from '../core/faults/nemesis.ts';
@@ -36,8 +36,8 @@ describe.each(shapes)('$name', ({ nemesis, variant }) => {
       `${nemesis.name}:${variant}`,
     );
 
-  it.runIf(sparesQuorum)('always leaves a quorum unaffected', () => {
-    fc.assert(
+  it.runIf(sparesQuorum)('always leaves a quorum unaffected', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 3, max: 9 }), fc.nat(4), (seed, count, held) => {
         const faulted = new Set(rngOf(seed).shuffle(nodeIds(count)).slice(0, held));
         const given = context(count, { afflicted: faulted }, seed);
@@ -152,8 +152,8 @@ describe('partitions', () => {
     expect(all).toHaveLength(1);
   });
 
-  it('random cuts leave the links within a majority alone', () => {
-    fc.assert(
+  it('random cuts leave the links within a majority alone', async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const targets = nemeses.partition?.choose('random', context(5, {}, seed))?.targets ?? [];
         const cut = cutBy('random', context(5, {}, seed));

@@ -43,7 +43,7 @@ export const partition: Nemesis = {
       local: 'firewall rules in network namespaces, or proxies between the nodes',
       docker: 'nft or iptables rules on incoming packets',
       kubernetes: 'nft or iptables rules on incoming packets',
-      there: 'your `cut` hook',
+      existing: 'your `cut` hook',
     },
     prerequisites: 'nodes that connect to each other',
     cutsLinks: true,

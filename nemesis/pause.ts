@@ -25,7 +25,7 @@ export const pause: Nemesis = {
       local: 'SIGSTOP and SIGCONT',
       docker: '`docker pause`',
       kubernetes: 'SIGSTOP and SIGCONT',
-      there: 'your `pause` and `resume` hooks',
+      existing: 'your `pause` and `resume` hooks',
     },
   },
   effects: { holdsProcess: 'paused' },

@@ -65,6 +65,7 @@ export const evict: Nemesis = {
             evictedPods: 1,
             refusedPods: Math.min(1, refusedEvictions),
             refusedEvictions,
+            ...(!removal.wasReady && refusedEvictions === 0 && { unreadyPods: 1 }),
             ...replaced,
           };
         }

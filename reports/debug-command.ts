@@ -11,6 +11,7 @@ import type { Recording } from '../diagnosis/links/recording.ts';
 import type { LinkedViolation } from '../diagnosis/links/violations.ts';
 import { createScene, findSymptom, getEndNs } from '../diagnosis/scene.ts';
 import { findFocus } from '../diagnosis/focus.ts';
+import { getNodeKind } from '../core/cluster/world-traits.ts';
 
 /** A run that keeps the result of `findDebugMoment` after its timeline has been dropped. */
 interface WithDebugMoment {
@@ -38,7 +39,7 @@ export function formatDebugCommand(run: Run & WithDebugMoment): string | null {
 
 /** Returns a moment such as `n2@1.5s`, just before the first thing that is known to have gone wrong. */
 export function findDebugMoment(run: Run): string | undefined {
-  const scene = run.plan.hasOpaqueNodes === true ? createScene(run) : null;
+  const scene = getNodeKind(run.plan) === 'program' ? createScene(run) : null;
   if (scene === null) return undefined;
   const { first, recording } = findLinks(scene);
   const call = findCallOfCause(first, recording);

@@ -1,4 +1,5 @@
 import type { Json } from '../core/json.ts';
+import { type RecordEntry, listOpen } from '../core/verdict/obligations.ts';
 import { plainText } from './format.ts';
 import { type Markup, markup } from './markup/markup.ts';
 import { clip, shorten } from '../core/visible-text.ts';
@@ -128,4 +129,14 @@ function problemElement({ kind, type, message, text }: JunitProblem): Markup {
 function formatTimestamp(startedAt: string): string {
   const time = new Date(startedAt);
   return Number.isNaN(time.getTime()) ? '1970-01-01T00:00:00' : time.toISOString().slice(0, 19);
+}
+
+/** Returns a skipped case for each open obligation that does not fail the test. */
+export function listSkippedCases(record: readonly RecordEntry[] = []): JunitCase[] {
+  const optional = listOpen(record).filter(({ isRequired }) => !isRequired);
+  const byName = new Map(optional.map((entry) => [entry.name, entry]));
+  return [...byName.values()].map(({ name, reason: message = 'not tried' }) => ({
+    name: `not tried: ${shorten(name, 100)}`,
+    problem: { kind: 'skipped', type: 'skipped', message, text: '' },
+  }));
 }

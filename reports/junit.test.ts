@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Run } from '../core/run/run.ts';
 import { junit } from './junit.ts';
@@ -87,7 +87,7 @@ describe('junit.xml', () => {
 
   it('is well-formed for any reason string', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.string({ unit: 'binary' }), async (reason) => {
+      fc.property(fc.string({ unit: 'binary' }), async (reason) => {
         await tags(with_({ valid: 'invalid', reason }));
       }),
     );

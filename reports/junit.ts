@@ -11,6 +11,7 @@ import {
   type JunitProblem,
   formatClassName,
   junitDocument,
+  listSkippedCases,
 } from './junit-document.ts';
 import { shorten } from '../core/visible-text.ts';
 import { listRunCommands } from './replay-command.ts';
@@ -88,6 +89,7 @@ export function buildCases(run: Run): JunitCase[] {
       name: `threshold ${shorten(threshold.text, 100)}`,
       problem: thresholdProblem(threshold),
     })),
+    ...listSkippedCases(results.exercised?.obligations),
   ];
 }
 

@@ -1,5 +1,4 @@
 // What the terminal, the page and the Markdown summary say about a run. Every number is read from its results.
-import { formatWorld } from '../core/cluster/cluster.ts';
 import type { Exercised, FaultEffect, IdleNode, Run, RunStats } from '../core/run/run.ts';
 import { count, duration, plural } from './format.ts';
 import { shorten } from '../core/visible-text.ts';
@@ -64,22 +63,23 @@ function findExercised({ results: { exercised } }: Run): Exercised | undefined {
 export function describeTest({ plan, results: { stats } }: Run): string {
   const size = `${plural(plan.nodes, 'node')}, ${plural(plan.concurrency, 'client')}`;
   const time = stats.durationMs > 0 ? ` for ${duration(stats.durationMs)}` : '';
-  return `${shorten(plan.workload, 60)} on ${shorten(plan.system, 60)} (${formatWorld(plan.world)}, ${size})${time}`;
+  return `${shorten(plan.workload, 60)} on ${shorten(plan.system, 60)} (${plan.world}, ${size})${time}`;
 }
 
 /** Counts the faults of a run or a campaign: `5 of 6 had an effect: partition 3, kill 2`. */
 export function describeFaults(
-  faults: readonly (Pick<FaultEffect, 'fault' | 'injected' | 'bit'> &
+  faults: readonly (Pick<FaultEffect, 'fault' | 'injected' | 'effective'> &
     Partial<Pick<FaultEffect, 'effects'>>)[],
 ): string {
   const used = faults.filter(({ injected }) => injected > 0);
   if (used.length === 0) return '';
-  const sum = (key: 'injected' | 'bit'): string =>
+  const sum = (key: 'injected' | 'effective'): string =>
     count(used.reduce((total, each) => total + each[key], 0));
   const kinds = used.map(
-    ({ fault, bit, effects }) => `${shorten(fault, 40)} ${count(bit)}${describeEvictions(effects)}`,
+    ({ fault, effective, effects }) =>
+      `${shorten(fault, 40)} ${count(effective)}${describeEvictions(effects)}`,
   );
-  return `${sum('bit')} of ${sum('injected')} had an effect: ${kinds.join(', ')}`;
+  return `${sum('effective')} of ${sum('injected')} had an effect: ${kinds.join(', ')}`;
 }
 
 function describeEvictions({ evictedPods, refusedPods }: FaultEffect['effects'] = {}): string {

@@ -26,7 +26,7 @@ import { type LatencyFigure, getTimes, isLowerBound } from '../core/run/latency.
 /** The metrics of a period, or of the whole main phase. */
 export type NamedPeriod = RunStats & Partial<PeriodStats> & { readonly name: string };
 
-/** Lists the periods in which a run measured the system. Older results have only the main phase. */
+/** Lists the periods in which a run measured the system. Without periods, that is the main phase. */
 export function listPeriods(stats: RunStats): NamedPeriod[] {
   if (stats.periods === undefined) return [{ ...stats, name: 'whole run' }];
   const { withoutFaults, underFaults } = stats.periods;
@@ -147,9 +147,9 @@ function describeEffects({ injected, effects }: FaultEffect): string {
 export function buildFaultTable({ faults }: Results): Table<FaultEffect> {
   const formatInjected = ({ injected, failed }: FaultEffect): string =>
     `${count(injected)}${failed > 0 ? ` (${count(failed)} failed)` : ''}`;
-  const markEffective = ({ bit }: FaultEffect): Mark => ({
-    text: count(bit),
-    tone: bit > 0 ? 'good' : 'unsure',
+  const markEffective = ({ effective }: FaultEffect): Mark => ({
+    text: count(effective),
+    tone: effective > 0 ? 'good' : 'unsure',
   });
   return {
     rows: faults,

@@ -13,16 +13,24 @@ export interface Journal<Line> extends AsyncDisposable {
   flush(): Promise<void>;
 }
 
+export interface JournalOptions {
+  /** Whether the file may exist. Default: false. */
+  readonly append?: boolean;
+  /** Creates a line that precedes the first one. A journal without lines has no header. */
+  readonly createHeader?: (() => unknown) | undefined;
+}
+
 /**
  * Opens a buffered writer that appends one JSON value per line, flushes periodically, and syncs
- * when disposed. The file must not exist unless `append` is set.
+ * when disposed.
  */
 export async function openJournal<Line>(
   path: string,
-  { append = false }: { readonly append?: boolean } = {},
+  { append = false, createHeader }: JournalOptions = {},
 ): Promise<Journal<Line>> {
   const file = await openFile(path, append ? 'a' : 'ax');
   let waiting: string[] = [];
+  let hasLines = false;
   let writeError: Error | undefined;
   const writeOut = async (): Promise<void> => {
     if (writeError !== undefined) throw writeError;
@@ -43,6 +51,8 @@ export async function openJournal<Line>(
   return {
     append(line) {
       if (writeError !== undefined) throw writeError;
+      if (!hasLines && createHeader) waiting.push(JSON.stringify(maskData(createHeader())));
+      hasLines = true;
       waiting.push(JSON.stringify(maskData(line)));
     },
     flush,

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { UsageError } from '../core/failure.ts';
+import { addPublicTexts } from '../core/secrets/mask.ts';
 import { findNewestDirectory, repairLatest } from './latest.ts';
 import { progressFile } from './progress-file.ts';
 import { benchFile, planFile, resultsFile } from './run-directory.ts';
@@ -99,7 +100,9 @@ export function locateResult(
   for (const path of [...named, ...[resolve(store, text), text].flatMap(listNewestFirst)]) {
     const kind = detectKind(path, kinds);
     // Resolve the `latest` link now, because the next run moves it.
-    if (kind !== undefined) return { kind, path: realpathSync(path) };
+    if (kind === undefined) continue;
+    addPublicTexts([realpathSync(path)]);
+    return { kind, path: realpathSync(path) };
   }
   return undefined;
 }

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { NotText, textChunks } from './lines.ts';
+import { NotText } from '../core/host/text-file.ts';
+import { textChunks } from './lines.ts';
 
 let directory = '';
 beforeAll(() => {
@@ -42,15 +43,15 @@ describe('textChunks', () => {
   });
 
   it.each([
-    [[0x61, 0x0a, 0x62, 0xff, 0x63], 2, 'ff 63 at byte 3'],
-    [[0x0a, 0x0a, 0xe2, 0x82, 0x0a], 3, 'e2 82 0a at byte 2'],
-    [[0x61, 0xe2, 0x82], 1, 'e2 82 at byte 1'],
-    [[...Array.from({ length: (1 << 16) + 5 }, () => 0x0a), 0x80], (1 << 16) + 6, '80 at byte'],
-  ])('rejects invalid UTF-8 and reports its position (%#)', (bytes, line, what) => {
+    [[0x61, 0x0a, 0x62, 0xff, 0x63]],
+    [[0x0a, 0x0a, 0xe2, 0x82, 0x0a]],
+    [[0x61, 0xe2, 0x82]],
+    [[...Array.from({ length: (1 << 16) + 5 }, () => 0x0a), 0x80]],
+  ])('rejects invalid UTF-8 (%#)', (bytes) => {
     const path = file(Uint8Array.from(bytes));
     expect(() => [...textChunks(path)]).toThrow(NotText);
     expect(() => [...textChunks(path)]).toThrow(
-      `${path}:${String(line)}: expected UTF-8 text, got the bytes ${what}`,
+      `${path}: expected UTF-8 text, got other bytes within the first ${bytes.length};`,
     );
   });
 

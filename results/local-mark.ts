@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { lstatSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { askHost, tellHost } from '../core/host/handover.ts';
+import { askHost, tellHost } from '../core/host/host-exchange.ts';
 import { tryWriteArtifacts } from './run-directory.ts';
 
 /** Holds the fingerprint of a plan's file as dtest wrote it. */

@@ -2,14 +2,8 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeJson } from './run-directory.ts';
 
-/**
- * Rewritten every second while a benchmark or campaign runs, and deleted when it ends. Other
- * processes use it as a liveness signal.
- */
+/** Rewritten every second while a benchmark or campaign runs, and deleted when it ends. */
 export const progressFile = 'progress.json';
-
-/** A progress file older than this belongs to a killed process. */
-export const progressStaleMs = 30_000;
 
 const intervalMs = 1000;
 

@@ -1,6 +1,7 @@
 import { lstatSync } from 'node:fs';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
+import { readJsonFile } from '../core/host/text-file.ts';
 import type { Artifact } from '../core/run/reporter.ts';
 import { messageOf } from '../core/message-of.ts';
 import { maskData } from '../core/secrets/mask.ts';
@@ -52,13 +53,8 @@ export function jsonArtifact(
   return { path, content: `${JSON.stringify(maskData(value), null, 2)}\n` };
 }
 
-export async function readJson(path: string): Promise<unknown> {
-  const text = await readFile(path, 'utf8');
-  try {
-    return JSON.parse(text) as unknown;
-  } catch (cause) {
-    throw new Error(`expected JSON in ${path}, got something else`, { cause });
-  }
+export function readJson(path: string): Promise<unknown> {
+  return Promise.try(readJsonFile, path);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { addPublicTexts } from '../core/secrets/mask.ts';
 
 /** A directory named after its creation time. */
 export interface TimestampedDirectory {
@@ -12,6 +13,8 @@ export async function createTimestampedDirectory(
   parent: string,
   startedAt: Date,
 ): Promise<TimestampedDirectory> {
+  // The path may have a generated part, such as the ID of a CI job, that a variable has too.
+  addPublicTexts([resolve(dirname(parent))]);
   await mkdir(parent, { recursive: true }).catch((cause: unknown) => {
     throw new Error(`could not create the directory ${parent} for runs`, { cause });
   });

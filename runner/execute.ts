@@ -44,7 +44,9 @@ export async function executeTest(
     });
   } catch (error) {
     // A refusal ends all nodes, which makes any phase fail. The verdict names it.
-    const { simulatorRefusal: notReady } = getSimulatorLimits(started.cluster.collectFacts?.());
+    const { simulatorRefusal: notReady } = getSimulatorLimits(
+      started.cluster.programs?.collectFacts(),
+    );
     if (notReady === undefined) throw error;
     return recorded ?? collectFailedStart(started, { notReady, baseline: undefined, crashes: [] });
   }
@@ -60,7 +62,7 @@ export async function makeReady(
 ): Promise<ReadyCluster | FailedStart> {
   const start = await checkStart(started);
   if ('notReady' in start) return start;
-  started.cluster.markReady?.();
+  started.cluster.programs?.markReady();
   const clients = await connectClients(started, cleanup);
   return 'notReady' in clients ? { ...start, ...clients } : { ...started, ...clients, start };
 }

@@ -29,6 +29,7 @@ import type { Measurements, Recording } from './phases/recording.ts';
 import { checkLeaderReports } from './leader-reports/check.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
 import type { ObservedOutage } from './findings/observation.ts';
+import type { ComparedReports } from './leader-reports/report-log.ts';
 import type { LongestRecovery, Waiver } from '../core/verdict/waiver.ts';
 
 /** Everything that a test recorded, before it is checked. */
@@ -39,6 +40,8 @@ export interface Execution extends Measurements {
   readonly mainEndNs: number;
   /** Operations of an open loop that were due but never sent. */
   readonly unissued: number;
+  /** The nodes to which clients are bound. Absent if the clients choose the nodes themselves. */
+  readonly clientNodes?: readonly NodeId[] | undefined;
   /** When dtest held clients back. Absent if the main phase was not recorded to its end. */
   readonly holds?: MainPhase['holds'];
   /** How often Kubernetes restarted a container of a node. */
@@ -58,6 +61,9 @@ export interface Execution extends Measurements {
   /** How the healed cluster, or a part of it, did not serve or catch up. */
   readonly outages?: readonly ObservedOutage[] | undefined;
   readonly longestRecovery?: LongestRecovery | undefined;
+  readonly comparedReports?: ComparedReports | undefined;
+  /** The last lines of the nodes' logs, if the cluster did not start. */
+  readonly logEnds?: readonly string[];
   /** The demands that the checks did not make. */
   readonly waived?: readonly Waiver[];
   /** The assumptions of the system that the faults violated. */
@@ -89,7 +95,7 @@ interface PhaseResults {
 
 /** Combines the results of all phases. */
 export function collectExecution(
-  { test, cluster, start, recorder, observer, earlyStop, firstKey, waivers }: Recording,
+  { test, cluster, start, recorder, observer, earlyStop, firstKey, waivers, workers }: Recording,
   { main, aftermath, catchUp, measurements, finalChecks }: PhaseResults,
 ): Execution {
   const lostControl = earlyStop.explainLostControl();
@@ -100,6 +106,7 @@ export function collectExecution(
     mainEndNs: main.mainEndNs,
     unissued: main.unissued,
     holds: main.holds,
+    clientNodes: test.system.traits?.asksAllNodes === true ? undefined : workers.nodes,
     stall: main.stall,
     ignoresKeys: start.ignoresKeys,
     facts: {
@@ -122,6 +129,7 @@ export function collectExecution(
     splitBrain: aftermath.splitBrain,
     outages: [main.stalledQuorum ?? [], aftermath.outages ?? []].flat(),
     longestRecovery: aftermath.longestRecovery,
+    comparedReports: observer.reports?.countCompared(),
     waived: waivers.list(),
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
     disruptionBudgets: cluster.listDisruptionBudgets?.(),
@@ -131,7 +139,7 @@ export function collectExecution(
     invariantViolations: earlyStop.invariantViolations,
     originNs: test.clock.nowNs() - recorder.nowNs(),
     thrown: cluster.thrown,
-    machineEvents: cluster.listMachineEvents?.(),
+    machineEvents: cluster.programs?.listEvents(),
   };
 }
 
@@ -150,15 +158,14 @@ export function collectFailedStart(
   const empty = createEmptyExecution(cluster, earlyStop, notReady);
   // The run's clock has never started, so the times of the crashes count back from now.
   const origin = getNodeKind(test.plan) === 'program' && { originNs: test.clock.nowNs() };
-  const logs = logEnds.length > 0 && { logs: { gaps: [], warnings: logEnds } };
   return {
     ...empty,
     baseline,
     crashes,
     outages,
-    ...logs,
+    logEnds,
     facts: { ...empty.facts, ...distances, ...origin },
-    machineEvents: cluster.listMachineEvents?.(),
+    machineEvents: cluster.programs?.listEvents(),
   };
 }
 
@@ -194,7 +201,7 @@ function createEmptyExecution(
     mainEndNs: 0,
     unissued: 0,
     outside: [],
-    facts: { ...cluster.facts, ...cluster.collectFacts?.() },
+    facts: { ...cluster.facts, ...cluster.programs?.collectFacts() },
     phases: { ...noPhaseFinished, healing: finishPhase(why) },
     cutShort: 'ended before clients began',
     invariantViolations,
@@ -206,7 +213,7 @@ function collectFacts(test: Test, cluster: Cluster): Execution['facts'] {
   const kubeletRestarts = cluster.listKubeletRestarts?.();
   return {
     ...cluster.facts,
-    ...cluster.collectFacts?.(),
+    ...cluster.programs?.collectFacts(),
     ...(kubeletRestarts === undefined ? {} : { kubeletRestarts: [...kubeletRestarts] }),
     ...(test.cluster.keep ? { kept: cluster.facts.kept ?? listAddresses(cluster) } : {}),
   };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { getBundledParts } from '../api/registry/parts.ts';
-import { simulate } from '../api/plan/simulate.ts';
+import { simulate } from '../api/evaluate/simulate.ts';
 import { planCommand } from '../api/testing/plans.ts';
 import { historyOf } from '../core/history/history.ts';
 import type { Checker } from '../core/verdict/checker.ts';

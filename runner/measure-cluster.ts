@@ -7,6 +7,7 @@ import { countMinority, listRoles } from '../core/system/roles.ts';
 import { type Observer, findLeader, isSettled, observe } from './observer.ts';
 import type { ClusterContext } from './run-context.ts';
 import { splitByShard } from './shards.ts';
+import { isSimulatedProgram } from '../core/simulation/programs.ts';
 
 export const maxWaitMs = 30_000;
 const minPollMs = 20;
@@ -111,7 +112,7 @@ export async function isRestartCostly(context: ClusterContext, node: Node): Prom
 }
 
 function countRequests(node: Node): number {
-  return node.countKernelRequests?.() ?? 0;
+  return isSimulatedProgram(node) ? node.countKernelRequests() : 0;
 }
 
 function createObserver({ cluster, test: { system, clock } }: ClusterContext): Observer {

@@ -1,4 +1,4 @@
-import type { Cluster, Node } from '../core/cluster/cluster.ts';
+import { type Cluster, type Node, isContainer } from '../core/cluster/cluster.ts';
 import { isMonitored } from '../core/cluster/incarnation.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import { findExpectedExit, listExpectedExits } from './findings/expected-exits.ts';
@@ -36,7 +36,7 @@ export interface Monitoring extends LogRecords {
   /** By node, the files that grew where no disk fault reaches them. */
   readonly dataElsewhere?: ReadonlyMap<NodeId, readonly string[]> | undefined;
   readonly links?: LinkRecord | undefined;
-  readonly logs?: Pick<Logs, 'gaps' | 'warnings'> | undefined;
+  readonly logs?: Pick<Logs, 'gaps' | 'matched'> | undefined;
 }
 
 /**
@@ -94,7 +94,7 @@ export function monitorCluster(
 async function mapDataElsewhere(nodes: readonly Node[]): Promise<Monitoring['dataElsewhere']> {
   const pathsByNode = new Map<NodeId, readonly string[]>();
   for (const node of nodes) {
-    if (node.listDataElsewhere !== undefined)
+    if (isContainer(node) && node.listDataElsewhere !== undefined)
       pathsByNode.set(node.id, await node.listDataElsewhere());
   }
   return pathsByNode;
@@ -195,13 +195,13 @@ interface NodeObservations extends LogRecords {
 export function examineNodes(
   seen: NodeObservations & { readonly startupLogs: Logs },
   context: ExitContext,
-): { readonly crashes: readonly JudgedCrash[]; readonly logs: Pick<Logs, 'gaps' | 'warnings'> } {
+): { readonly crashes: readonly JudgedCrash[]; readonly logs: Pick<Logs, 'gaps' | 'matched'> } {
   const { startupLogs, logs } = seen;
   const { isWhole } = startupLogs;
   return {
     // If the start could not be read, any exception may belong to it.
     crashes: findCrashes(isWhole ? seen : { ...seen, startupLogs: logs }, context),
-    logs: { gaps: isWhole ? logs.gaps : startupLogs.gaps, warnings: logs.warnings },
+    logs: { gaps: isWhole ? logs.gaps : startupLogs.gaps, matched: logs.matched },
   };
 }
 

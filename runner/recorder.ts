@@ -89,6 +89,8 @@ export function createRecorder(
         event.error = outcome.error;
       }
       if (outcome.phase === 'fail' && outcome.mayBeRefusal) event.mayBeRefusal = true;
+      if (outcome.phase === 'ok' && outcome.isFromLeader) event.isFromLeader = true;
+      if (outcome.phase !== 'ok' && outcome.isUnparsed) event.isUnparsed = true;
       if (timedOutNs !== undefined) event.timedOutNs = timedOutNs;
       if (outcome.raw !== undefined) event.raw = outcome.raw;
       count(event);

@@ -4,8 +4,10 @@ import type { Test } from './test.ts';
 
 /** The times of a recovery. Each field is one effect of a declared `recoveryTimeoutMs`. */
 export interface RecoveryPolicy {
-  /** A recovery that takes longer is an outage, although it has ended. Absent unless declared. */
-  readonly limitMs: number | undefined;
+  /** A recovery that takes longer is an outage, although it has ended. */
+  readonly limitMs: number;
+  /** Whether the system has promised that limit. Otherwise such an outage is only a doubt. */
+  readonly isDeclared: boolean;
   /** How long the steps of the recovery check may go on after their own deadlines. */
   readonly longWaitMs: number;
   /** Whether very busy nodes get slow links and a shorter wait. A declared time assumes the usual links. */
@@ -43,7 +45,12 @@ export function getRecoveryPolicy({ plan, system }: Pick<Test, 'plan' | 'system'
   const declaredMs = system.traits?.recoveryTimeoutMs;
   if (declaredMs === undefined) {
     return {
-      limitMs: undefined,
+      // A back-off that doubles during a fault can outlast it by as long again.
+      limitMs: plan.faults.reduce(
+        (max, { durationMs }) => Math.max(max, 2 * durationMs),
+        oneBackOffWaitMs,
+      ),
+      isDeclared: false,
       longWaitMs: getNodeKind(plan) === 'program' ? defaultVirtualWaitMs : 0,
       throttlesLivelock: true,
       abandonsFailingNode: true,
@@ -55,6 +62,7 @@ export function getRecoveryPolicy({ plan, system }: Pick<Test, 'plan' | 'system'
   }
   return {
     limitMs: declaredMs,
+    isDeclared: true,
     longWaitMs: declaredMs,
     throttlesLivelock: false,
     abandonsFailingNode: false,

@@ -61,7 +61,7 @@ it.each<[string, string, Json]>([
 ])('reads the result of an HTTP scan%s from %s', async (answer, body, expected) => {
   const client = http({ scan: `GET /scan?from={from}&to={to}${answer}` });
   const outcome = await invoke(client, await serveHttp(body), scan);
-  expect(outcome.raw?.request).toBe('GET /scan?from=7-key-b&to=7-key-dz');
+  expect(outcome.raw?.request).toBe('GET /scan?from=7-key-b&to=7-key-d0');
   expect(outcome.phase === 'ok' ? outcome.value : outcome.phase).toEqual(expected);
 });
 
@@ -91,7 +91,7 @@ it('counts a map as used if it has any entry', async () => {
   const read = { op: 'read', key: 7, value: null };
   expect(await invoke(client, await serveHttp('[["7-key-f",1]]'), read)).toMatchObject({
     value: [['f', 1]],
-    raw: { request: 'GET /scan/7-key-a/7-key-fz' },
+    raw: { request: 'GET /scan/7-key-a/7-key-f0' },
   });
 });
 
@@ -113,7 +113,32 @@ interface GrpcServer {
   forceShutdown(): void;
 }
 
-it('scans over gRPC, also an empty range', async () => {
+type Range = Record<'start' | 'end', Buffer>;
+
+interface StreamingCall {
+  readonly request: {
+    readonly bounds: [{ readonly range: Range }];
+    readonly tags: Record<string, Buffer>;
+  };
+  write(message: object): void;
+  end(): void;
+  emit(event: 'error', status: object): void;
+}
+
+const range = '{"start": "{from}", "end": "{to}"}';
+const query = (tag: string): string =>
+  `{"bounds": [{"range": ${range}}], "tags": {"end": "${tag}"}}`;
+const succeeds = [
+  { phase: 'ok', value: found },
+  { phase: 'ok', value: [] },
+];
+
+it.each([
+  [`List ${range} -> rows.*.name, rows.*.data`, succeeds],
+  [`ListPages ${query('well')} -> rows.*.name, rows.*.data`, succeeds],
+  [`ListRows ${query('well')} -> name, data`, succeeds],
+  [`ListRows ${query('badly')} -> name, data`, [{ phase: 'info' }, { phase: 'info' }]],
+])('scans over gRPC, also an empty range: %s', async (request, expected) => {
   const load = createRequire(import.meta.url);
   const { Server, ServerCredentials } = load('@grpc/grpc-js') as {
     readonly Server: new () => GrpcServer;
@@ -127,21 +152,41 @@ it('scans over gRPC, also an empty range', async () => {
   }));
   const server = new Server();
   onTestFinished(() => server.forceShutdown());
+  const select = ({ start, end }: Range): typeof rows =>
+    rows.filter(({ name }) => start.compare(name) <= 0 && end.compare(name) > 0);
+  const stream = (call: StreamingCall, wrap: (row: object) => object): void => {
+    const { bounds, tags } = call.request;
+    for (const row of select(bounds[0].range)) call.write(wrap(row));
+    if (String(tags.end) === 'well') call.end();
+    else call.emit('error', { code: 14, details: 'the leader has changed' });
+  };
   server.addService(loader.loadSync(proto)['kv.v1.Ranges'], {
-    List(
-      { request: { start, end } }: { readonly request: Record<'start' | 'end', Buffer> },
-      reply: (error: null, answer: object) => void,
-    ) {
-      const isWanted = (name: Buffer): boolean => start.compare(name) <= 0 && end.compare(name) > 0;
-      reply(null, { rows: rows.filter(({ name }) => isWanted(name)) });
+    List(call: { readonly request: Range }, reply: (error: null, answer: object) => void) {
+      reply(null, { rows: select(call.request) });
     },
+    ListPages: (call: StreamingCall) => stream(call, (row) => ({ rows: [row] })),
+    ListRows: (call: StreamingCall) => stream(call, (row) => row),
   });
   const bind = promisify(server.bindAsync.bind(server));
   const port = await bind('127.0.0.1:0', ServerCredentials.createInsecure());
-  const client = grpc(
-    { scan: 'List {"start": "{from}", "end": "{to}"} -> rows.*.name, rows.*.data' },
-    { proto, service: 'kv.v1.Ranges' },
+  const client = grpc({ scan: request }, { proto, service: 'kv.v1.Ranges' });
+  const outcomes = [
+    await invoke(client, port, scan),
+    await invoke(client, port, { ...scan, key: 8 }),
+  ];
+  expect(outcomes).toMatchObject(expected);
+});
+
+it("does not take another map's entry for a sign that a map is in use", async () => {
+  const entries = [
+    ['7-key-b', 5],
+    ['8-key-a', 6],
+  ];
+  const port = await listen(
+    createHttpServer((_, response) => response.end(JSON.stringify(entries))),
   );
-  expect(await invoke(client, port, scan)).toMatchObject({ phase: 'ok', value: found });
-  expect(await invoke(client, port, { ...scan, key: 8 })).toMatchObject({ phase: 'ok', value: [] });
+  const client = http({ scan: 'GET /?start={from}&end={to}' });
+  const read = (key: number) => invoke(client, port, { op: 'read', key, value: null });
+  expect(await read(7)).toMatchObject({ phase: 'ok', value: [['b', 5]] });
+  expect(await read(6)).toMatchObject({ phase: 'ok', value: [] });
 });

@@ -44,12 +44,22 @@ export function withOrderedMaps(system: System): System {
       ...driver,
       operations: [...driver.operations, ...derived],
       ignoresKeys: () => false,
-      // The runner reads a key to learn whether it is in use, which for a map means any entry.
       connect: translateOperations(driver, (client, op) =>
-        invoke(client, op.op === 'read' ? { ...op, ...readAll } : op),
+        op.op === 'read' ? readOwnEntries(client, { ...op, ...readAll }) : invoke(client, op),
       ),
     },
   };
+}
+
+/**
+ * The runner reads a key to learn whether it is in use, which for a map means any entry. A faulty scan
+ * also returns entries of other maps, which would make every key look used before the test can show that bug.
+ */
+async function readOwnEntries(client: Client, readAll: Op): Promise<Outcome> {
+  const { first, last } = allEntries;
+  return mapResult(await invoke(client, readAll), (entries) =>
+    (entries as readonly Entry[]).filter(([name]) => first <= name && name < `${last}0`),
+  );
 }
 
 async function invoke(client: Client, { op, key = 0, value }: Op): Promise<Outcome> {
@@ -69,8 +79,9 @@ async function invoke(client: Client, { op, key = 0, value }: Op): Promise<Outco
     case 'scan':
     case 'delete-range': {
       const { first, last } = value as EntryRange;
-      // `to` is never a key, so it does not matter whether the store includes it.
-      const bounds = { from: prefix + first, to: `${prefix}${last}z` };
+      // `to` is never a key, so it does not matter whether the store includes it. A digit sorts
+      // before every letter, so `to` also precedes the entries that begin with `last`.
+      const bounds = { from: prefix + first, to: `${prefix}${last}0` };
       const outcome = await client.invoke({ op, key: bounds.from, value: bounds });
       return mapResult(outcome, (result) => (op === 'scan' ? parseScan(result, prefix) : value));
     }

@@ -4,6 +4,7 @@ import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import { listWrittenKeys } from './final-reads.ts';
 import { endless } from './generators/combinators.ts';
+import { defineCase, fails, returns, succeeds } from './smoke-cases.ts';
 
 const openingBalance = 100;
 const maxAmount = 10;
@@ -18,6 +19,17 @@ export const bank: Workload = {
   operations: ['open-accounts', 'transfer', 'read-accounts'],
   reads: ['read-accounts'],
   setup: ['open-accounts'],
+  smokeCases: (options) => [
+    defineCase(
+      'transfer 9 from an account with 5, then read it',
+      [
+        succeeds('open-accounts', { 0: 5 }),
+        fails('transfer', { from: 0, to: 1, amount: 9 }),
+        returns('read-accounts', [0], { 0: 5 }),
+      ],
+      options,
+    ),
+  ],
   generator: (options) => openAccounts({ options, accounts: accountsOf(options), isAsked: false }),
   finalReads: (options, history) =>
     listWrittenKeys(history, ({ op }) => (op === 'open-accounts' ? ['accounts'] : [])).map(

@@ -2,6 +2,7 @@ import { checkMismatches } from '../checkers/cas-mismatches.ts';
 import { defaultSettleMs } from '../checkers/final-reads.ts';
 import { hasViolations } from '../checkers/violations.ts';
 import { type CheckerEntry, type CheckerOptions, checkers } from '../checkers/index.ts';
+import { checkLeaderReads } from '../checkers/leader-reads.ts';
 import { allowStaleReads } from '../checkers/stale-reads.ts';
 import { checkAsCache, checkAsRegular } from '../checkers/weak-registers.ts';
 import type { Checker } from '../core/verdict/checker.ts';
@@ -15,6 +16,10 @@ const always = (): boolean => true;
 const convergentRegisters: Guarantee = {
   name: 'stale reads allowed, no lost writes',
   mayHoldLater: always,
+};
+const freshLeader: Guarantee = {
+  name: 'stale reads allowed on followers, no lost writes',
+  mayHoldLater: (verdict) => verdict.details?.isOfLeader !== true,
 };
 const convergentCounters: Guarantee = {
   name: 'convergent, stale reads allowed',
@@ -47,11 +52,11 @@ const guarantees: Readonly<Record<string, (options: CheckerOptions) => Guarantee
   }),
 };
 
-/** `regular` and `cache` are applied around a checker, which then forbids stale reads. */
+/** The values that only registers have are applied around a checker, which then forbids stale reads. */
 function getCheckerOptions({
   checkerOptions: { staleReads, ...others } = {},
 }: WorkloadOptions): CheckerOptions {
-  return staleReads === 'allow' || staleReads === 'convict' ? { ...others, staleReads } : others;
+  return staleReads === 'allow' || staleReads === 'forbid' ? { ...others, staleReads } : others;
 }
 
 /** Creates a registered checker that the run's options do not change. */
@@ -121,11 +126,17 @@ export function checkedAsRegisters(model: string): Checking {
       extraOptions: ['staleReads'],
       hasWeakRegisters: true,
     },
-    guarantee: (options) =>
-      findWeakRegister(options)?.guarantee ?? checking.guarantee?.(options) ?? {},
+    guarantee(options) {
+      if (options.checkerOptions?.staleReads === 'followers') return freshLeader;
+      return findWeakRegister(options)?.guarantee ?? checking.guarantee?.(options) ?? {};
+    },
     checker(options) {
       const { checksMismatches = false, checkerOptions: given = {} } = options;
       const checker = checking.checker(options);
+      if (given.staleReads === 'followers') {
+        const checkerOptions = { ...given, staleReads: 'allow' } as const;
+        return checkLeaderReads(checker, checking.checker({ ...options, checkerOptions }));
+      }
       const weak = findWeakRegister(options);
       if (weak !== undefined) return weak.check(checker, given.init ?? null);
       // A mismatch is a read, and so may be stale if reads may.

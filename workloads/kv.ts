@@ -3,6 +3,7 @@ import { checkedAsRegisters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeRegister } from './probes.ts';
 import { rotatingKeys } from './rotating-keys.ts';
+import { listRegisterCases } from './smoke-cases.ts';
 
 /**
  * Independent keys that are written and deleted. Reading a deleted value exposes a replica that
@@ -23,5 +24,6 @@ export const kv: Workload = {
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeRegister,
+  smokeCases: listRegisterCases(['read', 'write', 'delete']),
   ...checkedAsRegisters('kv'),
 };

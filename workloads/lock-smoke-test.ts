@@ -12,7 +12,7 @@ import {
 } from '../core/workload/smoke-test.ts';
 import type { SectionOptions } from './critical-sections.ts';
 import { toToken } from './fencing-token.ts';
-import { required, describeNoSuccess, quote } from './smoke-tests.ts';
+import { required, describeNoSuccess, quote } from './smoke-steps.ts';
 
 interface LockTestOptions extends SectionOptions {
   readonly renews: boolean;

@@ -4,6 +4,7 @@ import { byEachWorker } from './by-each-worker.ts';
 import { checkedBy } from './checked-by.ts';
 
 const generate = { op: 'generate', value: null };
+const options = { reading: 'generate', growth: 'strict' } as const;
 
 /** Unlike a counter, a sequence may skip numbers. */
 export const monotonic: Workload = {
@@ -12,5 +13,6 @@ export const monotonic: Workload = {
   operations: ['generate'],
   generator: () => endless(() => generate),
   finalGenerator: ({ concurrency }) => byEachWorker([generate], concurrency),
-  ...checkedBy('monotonic', () => ({ reading: 'generate', growth: 'strict' })),
+  ...checkedBy('monotonic', () => options),
+  checkerSpec: { name: 'monotonic', options, extraOptions: [] },
 };

@@ -9,7 +9,7 @@ import {
   type SmokeTest,
   readDeadlineMs,
 } from '../core/workload/smoke-test.ts';
-import { describeNoSuccess, firstSmokeValue, quote, required, sendUntilOk } from './smoke-tests.ts';
+import { describeNoSuccess, firstSmokeValue, quote, required, sendUntilOk } from './smoke-steps.ts';
 
 /** Updates that may be repeated, then a read and its result. */
 interface Step {

@@ -16,7 +16,7 @@ import {
   quote,
   required,
   sendUntilOk,
-} from './smoke-tests.ts';
+} from './smoke-steps.ts';
 
 const dequeue: Op = { op: 'dequeue', key: 0, value: null };
 

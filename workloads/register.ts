@@ -5,6 +5,7 @@ import { checkedAsRegisters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCasRegister } from './probes.ts';
 import { type Slot, rotatingKeys } from './rotating-keys.ts';
+import { listRegisterCases } from './smoke-cases.ts';
 
 /**
  * Independent registers that many clients read, write and compare-and-set. Every written value is
@@ -28,6 +29,7 @@ export const register: Workload = {
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCasRegister,
+  smokeCases: listRegisterCases(['read', 'write', 'cas']),
   ...checkedAsRegisters('cas-register'),
 };
 

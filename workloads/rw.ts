@@ -3,6 +3,7 @@ import { checkedAsRegisters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeRegister } from './probes.ts';
 import { mixReadsWith } from './rotating-keys.ts';
+import { listRegisterCases } from './smoke-cases.ts';
 
 /** Registers for services without compare-and-set. Every written value is unique. */
 export const rw: Workload = {
@@ -12,5 +13,6 @@ export const rw: Workload = {
   generator: mixReadsWith('write', { isPreserved: true }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeRegister,
+  smokeCases: listRegisterCases(['read', 'write']),
   ...checkedAsRegisters('register'),
 };

@@ -13,138 +13,16 @@ import {
   readDeadlineMs,
   writeDeadlineMs,
 } from '../core/workload/smoke-test.ts';
-import type { Probe, Workload, WorkloadOptions } from '../core/workload/workload.ts';
+import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
+import { fromProbe } from './probe-smoke-test.ts';
 import { createReadVisibility } from './read-visibility.ts';
-
-/** Unlike 1, this value is recognizable in a response that also has a count or a version. */
-export const firstSmokeValue = 734;
-/** The updates of a visibility test follow those of the smoke test on the same object. */
-export const firstVisibilityValue = 900;
-
-/** The options of `SmokeSession.repeat` for a step without which the smoke test fails. */
-export const required = { isRequired: true } as const;
-
-/** A run would check the results for one object against the histories of several. */
-export const keysIgnored: SmokeProblem = {
-  what: 'an update of one key was observed under another key',
-  advice:
-    'Check that the client sends the key. If the service has only one object, set `hasKeys: false`',
-};
+import { describeNoSuccess, keysIgnored, required } from './smoke-steps.ts';
 
 /** Returns the workload's own smoke test, or derives one from its probe or its generator. */
 export function getSmokeTest(workload: Workload, options: WorkloadOptions): SmokeTest {
   if (workload.smokeTest !== undefined) return workload.smokeTest(options);
   const { probe } = workload;
-  return probe === undefined
-    ? fromGenerator(workload, options)
-    : fromProbe((value) => probe(0, value));
-}
-
-/** Repeats an operation until it succeeds. Resolves with its result, or with undefined at the deadline. */
-export async function sendUntilOk(
-  session: SmokeSession,
-  createOp: () => Op,
-): Promise<Json | undefined> {
-  let result: Json | undefined;
-  await session.repeat(
-    async () => {
-      const outcome = await session.send(createOp());
-      if (outcome.phase === 'ok') result = outcome.value;
-      return outcome.phase === 'ok';
-    },
-    writeDeadlineMs,
-    required,
-  );
-  return result;
-}
-
-/** The problem of an operation that only failed. */
-export function describeNoSuccess(op: OpName): SmokeProblem {
-  return {
-    what: `no ${op} succeeded on any node`,
-    advice:
-      'Check that the cluster forms, that the client sends the right request, and that it understands the response',
-  };
-}
-
-/** Formats a result for a message. */
-export function quote(result: Json): string {
-  return JSON.stringify(result).slice(0, 200);
-}
-
-function fromProbe(createProbe: (value: number) => Probe): SmokeTest {
-  const first = createProbe(firstSmokeValue);
-  let laterValue = firstVisibilityValue;
-  return {
-    did: `read, ${first.write.op}, then read again`,
-    visibility: createReadVisibility({
-      update: first.write.op,
-      read: first.read,
-      unused: first.before,
-      sendUpdate: (writer) => writer.send(createProbe(laterValue++).write),
-    }),
-    async run(session) {
-      const isUnwritten = (result: Json): boolean =>
-        first.before.some((each) => sameData(each, result));
-      let before: Outcome | undefined;
-      await session.repeat(
-        async () => (before = await session.send(first.read)).phase === 'ok',
-        2000,
-      );
-      if (before?.phase === 'ok' && !isUnwritten(before.value)) {
-        return {
-          what: `an object that dtest had not written was read as ${quote(before.value)}`,
-          advice:
-            'If the service has only one object, empty it in `setup`. Otherwise select the value with `-> field`, or declare this response as `absent`',
-        };
-      }
-      let probe = first;
-      let value = firstSmokeValue;
-      const written = await sendUntilOk(session, () => (probe = createProbe(value++)).write);
-      if (written === undefined) return describeNoSuccess(probe.write.op);
-      const isCertain = session.events.every(({ phase }) => phase !== 'info');
-      let after: Json | undefined;
-      const isVisible = await session.repeat(
-        async () => {
-          const read = await session.send(probe.read);
-          if (read.phase === 'ok') after = read.value;
-          return after !== undefined && !isUnwritten(after);
-        },
-        readDeadlineMs,
-        required,
-      );
-      if (after === undefined) return describeNoSuccess(probe.read.op);
-      const sent = Array.from(
-        { length: value - firstSmokeValue },
-        (_, at) => createProbe(firstSmokeValue + at).after,
-      );
-      const isExpected = isCertain ? sameData(after, probe.after) : holdsOnly(after, sent);
-      if (isVisible && isExpected) return null;
-      return {
-        what: `a read returned ${quote(after)} instead of ${quote(probe.after)}`,
-        advice:
-          'Check that the requests contain the value, and that the read returns it with its type',
-      };
-    },
-  };
-}
-
-/**
- * Whether a read holds only values that were sent. `alone` has the result that each attempt would give by
- * itself. After an indeterminate update, a read may show any of those, or a list with the elements of
- * several. The increments of a counter are all alike, so a counter only has to be an integer.
- */
-function holdsOnly(result: Json, alone: readonly Json[]): boolean {
-  if (alone.some((each) => sameData(each, result))) return true;
-  if (alone.every((each) => each === 1)) return Number.isInteger(result);
-  if (!Array.isArray(result) || !alone.every((each) => Array.isArray(each))) return false;
-  const lists = alone as readonly (readonly Json[])[];
-  return (result as readonly Json[]).every((element, at) =>
-    holdsOnly(
-      element,
-      lists.flatMap((list) => list.slice(Math.min(at, list.length - 1)).slice(0, 1)),
-    ),
-  );
+  return probe === undefined ? fromGenerator(workload, options) : fromProbe(probe);
 }
 
 /** An operation that the generator does not produce within this many draws is left out. */

@@ -6,6 +6,7 @@ import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { checkedBy, getConsistencyOption } from './checked-by.ts';
 import { listTransactionReads } from './final-reads.ts';
 import { probeTransaction } from './probes.ts';
+import { defineCase, returns } from './smoke-cases.ts';
 import { type Sampler, countAcknowledgment, createSampler, sampleUpdate } from './write-once.ts';
 
 /** `["r", key, null]`, `["append", key, element]` or `["w", key, value]`. */
@@ -108,6 +109,14 @@ export const txnListAppend: Workload = {
   ...transactions('append'),
   name: 'txn-list-append',
   summary: 'transactions that append to lists and read them, checked against an isolation level',
+  smokeCases(options) {
+    const withRead = (result: Json): Json => [
+      ['append', 0, 1],
+      ['r', 0, result],
+    ];
+    const step = returns('txn', withRead(null), withRead([1]));
+    return [defineCase('append 1 and read, in one transaction', [step], options)];
+  },
   ...checkedBy('list-append', getConsistencyOption),
 };
 

@@ -13,7 +13,7 @@ jobs:
     uses: ./.github/workflows/stages.yml
     with:
       tier: all
-      debian-stages: '["lint", "unit", "compute", "long", "package", "matrix", "databases", "macos", "ubuntu", "debian13", "arm64"]'
+      debian-stages: '["lint", "unit", "compute", "long", "package", "matrix", "databases", "newest", "macos", "ubuntu", "debian13", "arm64"]'
       docker-stages: '["docker", "published"]'
       # To repeat a failure, set DTEST_PROPERTY_SEED to the number of the run.
       seed: ${{ github.run_number }}

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { judgeAttempt, summarizeAttempt } from '../../diagnosis/bugs/attempts.ts';
 import type { BugPattern } from '../../diagnosis/bugs/matching.ts';
 import type { RunOptions } from '../../index.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from '../run/run.ts';
 
 const crash = { identity: { failure: 'a node crashed: full queue' }, title: 'crash' };

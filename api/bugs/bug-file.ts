@@ -1,21 +1,23 @@
 // The file in which a project remembers a bug. People edit it, so every field is validated, and a
 // file that dtest does not understand is an error: ignoring it would drop a regression test.
-import { readFile } from 'node:fs/promises';
+import { access } from 'node:fs/promises';
 import { UsageError, blameInput, messageOf } from '../../core/failure.ts';
 import { type FaultClass, faultClasses } from '../../core/faults/fault-class.ts';
-import { type JsonObject, isObject } from '../../core/json.ts';
+import { readJsonFile } from '../../core/host/text-file.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/options/nearest.ts';
 import type { Settings } from '../../core/options/settings.ts';
-import { type BugIdentity, identityFields } from '../../diagnosis/bugs/identity.ts';
+import type { BugIdentity } from '../../core/verdict/bug.ts';
+import { type BugSymptom, identityFields } from '../../diagnosis/bugs/identity.ts';
 import type { RememberedBug } from '../../diagnosis/bugs/matching.ts';
 import { writeJson } from '../../results/run-directory.ts';
 import { type MeasuredPlan, parseMeasuredPlan } from './measured-plan.ts';
 import { isSamePlan } from './seed-plan.ts';
+import { upgradePattern } from '../readers/upgrade-identity.ts';
 
 /** The content of a bug file. */
-export interface BugRecord extends Omit<RememberedBug, 'isFormer' | 'isApproximate'> {
-  /** Schema 1 has an identity of dtest 0.4.0. */
-  readonly schema: 1 | 2;
+export interface BugRecord extends Omit<RememberedBug, 'isApproximate'> {
+  readonly schema: 2;
   /** The user's text, such as the address of an issue. */
   readonly note: string;
   /** A bundled system, or the name of the system file beside the directory of bugs. */
@@ -31,7 +33,7 @@ export interface BugRecord extends Omit<RememberedBug, 'isFormer' | 'isApproxima
 }
 
 /** A remembered bug, and the file that holds it. */
-export interface BugFile extends BugRecord, Pick<RememberedBug, 'isFormer'> {
+export interface BugFile extends BugRecord {
   readonly path: string;
 }
 
@@ -44,6 +46,7 @@ const fields = [
   'system',
   'settings',
   'identity',
+  'symptoms',
   'needs',
   'logLine',
   'plan',
@@ -51,21 +54,13 @@ const fields = [
   'measured',
 ] as const satisfies readonly (keyof BugRecord)[];
 
-/** Completes the content of a file. */
-export function toBugFile(record: BugRecord, path: string): BugFile {
-  return { ...record, path, ...(record.schema === 1 && { isFormer: true }) };
-}
-
 /** Throws `UsageError` if the file cannot be read, or is not a valid bug file. */
 export async function readBugFile(path: string): Promise<BugFile> {
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+  await access(path).catch((error: unknown) => {
     throw new UsageError(`expected a bug file at ${path}: ${messageOf(error)}`);
   });
   const advice = `${path} is not a valid bug file, so correct or remove it`;
-  // Some editors add a byte order mark.
-  return blameInput(advice, () =>
-    toBugFile(parseBug(JSON.parse(text.replace(/^\uFEFF/u, ''))), path),
-  );
+  return blameInput(advice, () => ({ ...parseBug(readJsonFile(path)), path }));
 }
 
 export async function writeBugFile(bug: BugFile): Promise<void> {
@@ -77,7 +72,7 @@ function parseBug(value: unknown): BugRecord {
     throw new Error('expected an object with "schema": 1 or 2; was it written by a newer dtest?');
   }
   assertKnown(Object.keys(value), fields, 'a field');
-  const { schema, status, needs, logLine, campaigns = [] } = value;
+  const { schema, status, symptoms, needs, logLine, campaigns = [] } = value;
   if (status !== 'known' && status !== 'fixed') {
     throw new Error(`expected "status" to be "known" or "fixed", got ${JSON.stringify(status)}`);
   }
@@ -85,17 +80,19 @@ function parseBug(value: unknown): BugRecord {
   const plan = parseMeasuredPlan(value.plan);
   if (plan.failures === 0) throw new Error('expected a "plan" with at least one failure, got 0');
   const counted = campaigns.map(parseMeasuredPlan);
+  const identity = parseIdentity(readTexts(value, 'identity'), schema === 1 ? ['fault'] : []);
   // 0.4.0 took the counts of a campaign for the plan if they were better than its own.
   const isOfCampaign =
     schema === 1 && counted.some((each) => isSamePlan(each, plan) && each.times === plan.times);
   return {
-    schema,
+    schema: 2,
     title: readText(value, 'title'),
     status,
     note: readText({ note: '', ...value }, 'note'),
     system: readText(value, 'system'),
     settings: readTexts(value, 'settings'),
-    identity: parseIdentity(readTexts(value, 'identity')),
+    ...(schema === 1 ? upgradePattern(identity) : { identity }),
+    ...(symptoms !== undefined && { symptoms: parseSymptoms(symptoms) }),
     ...(needs !== undefined && { needs: parseNeeds(needs) }),
     ...(logLine !== undefined && { logLine: parseLogLine(logLine) }),
     plan: isOfCampaign ? { ...plan, isSelected: true } : plan,
@@ -104,9 +101,24 @@ function parseBug(value: unknown): BugRecord {
   };
 }
 
-function parseIdentity(texts: Readonly<Record<string, string>>): BugIdentity {
-  assertKnown(Object.keys(texts), identityFields, 'a field of "identity"');
+function parseIdentity(
+  texts: Readonly<Record<string, string>>,
+  formerFields: readonly string[],
+): BugIdentity {
+  assertKnown(Object.keys(texts), [...identityFields, ...formerFields], 'a field of "identity"');
   return { failure: readText(texts, 'failure'), ...texts };
+}
+
+function parseSymptoms(value: unknown): BugSymptom[] {
+  if (!Array.isArray(value) || value.length === 0)
+    throw new Error(
+      `expected "symptoms" to be a list of at least one, got ${JSON.stringify(value)}`,
+    );
+  return (value as readonly Json[]).map((symptom) => {
+    const texts = readTexts({ symptom }, 'symptom');
+    assertKnown(Object.keys(texts), ['failure', 'anomaly', 'link'], 'a field of a symptom');
+    return { ...texts, failure: readText(texts, 'failure'), link: readText(texts, 'link') };
+  });
 }
 
 function parseNeeds(value: unknown): FaultClass[] {

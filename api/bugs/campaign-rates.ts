@@ -6,16 +6,14 @@ import { basename, join } from 'node:path';
 import { blameInput, throwUsageError } from '../../core/failure.ts';
 import { type FaultClass, faultClasses } from '../../core/faults/fault-class.ts';
 import { isObject } from '../../core/json.ts';
-import { type BugIdentity, isSameBug } from '../../diagnosis/bugs/identity.ts';
+import type { BugIdentity } from '../../core/verdict/bug.ts';
+import { isSameBug } from '../../diagnosis/bugs/identity.ts';
 import type { ShownBug } from '../../diagnosis/bugs/run-bugs.ts';
-import {
-  jsonArtifact,
-  planFile,
-  readJson,
-  tryWriteArtifacts,
-} from '../../results/run-directory.ts';
+import { jsonArtifact, readJson, tryWriteArtifacts } from '../../results/run-directory.ts';
 import type { SavedRun } from '../run/open-run.ts';
 import { type MeasuredPlan, parseMeasuredPlan } from './measured-plan.ts';
+import { readTest } from '../readers/read-test.ts';
+import { upgradeIdentity } from '../readers/upgrade-identity.ts';
 
 export const ratesFile = 'rates.json';
 
@@ -23,7 +21,7 @@ export const ratesFile = 'rates.json';
 export interface BugRates {
   readonly identity: BugIdentity;
   readonly campaigns: readonly MeasuredPlan[];
-  /** The position of this run's combination among those. Absent in older results. */
+  /** The position of this run's combination among those. Absent if it was not recorded. */
   readonly ownAt?: number;
   /** For an approximate bug, the classes of faults that all of its failures had. */
   readonly needs?: readonly FaultClass[];
@@ -49,15 +47,12 @@ export async function readRates(saved: SavedRun, store: string): Promise<readonl
 }
 
 export function selectRates(rates: readonly BugRates[], bug: ShownBug): BugRates | undefined {
-  const { identity, formerIdentity = identity } = bug;
-  return rates.find(
-    (each) => isSameBug(each, bug) || isSameBug(each, { identity: formerIdentity }),
-  );
+  return rates.find((each) => isSameBug(each, bug));
 }
 
 /**
  * Returns the counts of the combination to which a saved run belongs. The best of several combinations
- * would overstate the rate, so the worst must do for an older run, which does not name its own.
+ * would overstate the rate, so the worst must do for a run that does not name its own.
  */
 export function findOwnRate(rates: BugRates | undefined): MeasuredPlan | undefined {
   const { campaigns = [], ownAt } = rates ?? {};
@@ -75,7 +70,7 @@ function parseRates(content: unknown): BugRates[] {
   if (!isObject(content) || content.schema !== 1 || !Array.isArray(content.bugs))
     throw new Error('got something else');
   return (content.bugs as readonly BugRates[]).map(({ identity, campaigns, ownAt, needs }) => ({
-    identity: { ...identity },
+    identity: upgradeIdentity(identity).identity,
     campaigns: campaigns.map(parseMeasuredPlan),
     ...(ownAt !== undefined && { ownAt }),
     ...(needs && { needs: faultClasses.filter((each) => needs.includes(each)) }),
@@ -91,8 +86,8 @@ async function listTwins({ test }: SavedRun, store: string): Promise<string[]> {
   const names = await readdir(parent).catch(() => []);
   const twins: string[] = [];
   for (const name of names.filter((each) => existsSync(join(parent, each, ratesFile)))) {
-    const other = await readJson(join(parent, name, planFile)).catch(() => null);
-    if (isObject(other) && other.command === test.command) twins.push(join(parent, name));
+    const other = await readTest(join(parent, name)).catch(() => null);
+    if (other?.command === test.command) twins.push(join(parent, name));
   }
   return twins;
 }

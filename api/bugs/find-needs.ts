@@ -5,6 +5,7 @@ import type { FaultClass } from '../../core/faults/fault-class.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import { type Recurrence, countPassesNeeded } from '../../runner/verdict/rates.ts';
+import { planSeeds } from '../attempts/pool.ts';
 import type { Budget } from '../budget.ts';
 import { listFaultsOfClasses } from '../plan/leave-out-classes.ts';
 import { runUntilPassed } from './run-until-passed.ts';
@@ -19,7 +20,7 @@ export interface NeedsSearch {
   /** Returns what all failures so far had. */
   readonly getNeeds: () => readonly FaultClass[];
   /** Runs a plan. A failure in it narrows the result of `getNeeds`. */
-  readonly run: (plan: Plan) => Promise<unknown>;
+  readonly run: (plan: Plan, upcoming: Iterable<Plan>) => Promise<unknown>;
   /** Resolves with undefined if the system refuses the flags. */
   readonly createPlanner: (flags: PlanFlags) => Promise<SeedPlanner | undefined>;
   readonly budget: Budget;
@@ -50,9 +51,10 @@ export async function testNeeds(search: NeedsSearch): Promise<void> {
     await runUntilPassed({
       planTurn: (turn) => planFor(firstSeed + turn),
       async attempt(plan) {
-        await search.run(plan);
+        await search.run(plan, planSeeds(planFor, plan.seed + 1, firstSeed + needed - plan.seed));
         return { kind: getNeeds().includes(name) ? 'passed' : 'recurred' };
       },
+      // Each failure changes what the next one means, so the results must arrive in order.
       workers: 1,
       needed,
       budget,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { rngOf } from '../../core/math/rng.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { createBudget } from '../budget.ts';
-import { type Candidate, findPlan } from './find-plan.ts';
+import { type Candidate, chooseRate, findPlan } from './find-plan.ts';
 
 /** Each candidate fails with the probability in its flag `rate`. */
 async function search(rates: readonly number[], budgetText: string, stream = 0) {
@@ -42,4 +42,13 @@ it('winning does not inflate the measured rate', async () => {
 
 it('a small budget leaves runs for the measurement, however often the first candidate fails', async () => {
   expect(await search([1, 1], '4')).toMatchObject({ failures: 2, times: 2, runs: 4 });
+});
+
+it('the runs that missed a bug lower the rate of its campaign', () => {
+  const plan = { workload: 'rw', flags: {} };
+  const ofCampaign = { ...plan, failures: 3, times: 40, isSelected: true } as const;
+  expect(chooseRate({ ...plan, failures: 0, times: 200 }, ofCampaign)).toMatchObject({
+    failures: 3,
+    times: 240,
+  });
 });

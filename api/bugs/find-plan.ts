@@ -3,6 +3,7 @@
 // on new seeds, since the counts that made it the winner are biased in its favor.
 import type { Plan } from '../../core/run/run.ts';
 import { hasKnownRate } from '../../runner/verdict/rates.ts';
+import { planSeeds } from '../attempts/pool.ts';
 import type { Budget } from '../budget.ts';
 import type { MeasuredPlan } from './measured-plan.ts';
 import type { SeedPlan, SeedPlanner } from './seed-plan.ts';
@@ -12,8 +13,8 @@ export interface Candidate extends SeedPlan {
 }
 
 export interface PlanSearch {
-  /** Resolves with whether a run shows the bug, or with undefined if it was interrupted. */
-  readonly showsBug: (plan: Plan) => Promise<boolean | undefined>;
+  /** Resolves with whether a run shows the bug, or with undefined if it was interrupted. See `AttemptPool`. */
+  readonly showsBug: (plan: Plan, upcoming: Iterable<Plan>) => Promise<boolean | undefined>;
   readonly budget: Budget;
   /** The measurement ends at this many failures. */
   readonly enoughFailures: number;
@@ -30,12 +31,14 @@ const firstSeeds = { comparing: 1_000_000_000, measuring: 2_000_000_000 };
 /**
  * Returns the counts against which a fix is confirmed. A bug that did not recur has only the failure that
  * was saved. The fallback, such as its campaign, then knows more if it saw the bug again or ran more seeds.
+ * The runs that missed the bug still count, since that campaign may have been lucky.
  */
 export function chooseRate(measured: MeasuredPlan, fallback: MeasuredPlan): MeasuredPlan {
   if (measured.failures > 0) return measured;
   const own = { ...measured, failures: 1, times: measured.times + 1, isSelected: true } as const;
   const knowsMore = hasKnownRate(fallback) || fallback.times > own.times;
-  return knowsMore && fallback.isBred !== true ? fallback : own;
+  if (!knowsMore || fallback.isBred === true) return own;
+  return { ...fallback, times: fallback.times + measured.times };
 }
 
 /** Measures the best candidate. Its `failures` are 0 if the bug did not recur. */
@@ -45,8 +48,10 @@ export async function findPlan(
 ): Promise<MeasuredPlan> {
   const winner = candidates.length === 1 ? candidates[0] : await compare(candidates, search);
   let counts = createCounts(winner);
-  while (counts.failures < search.enoughFailures && !search.budget.isSpent())
-    counts = await runOnce(winner, counts, 'measuring', search);
+  while (counts.failures < search.enoughFailures && !search.budget.isSpent()) {
+    const upcoming = planSeeds(winner.planFor, firstSeeds.measuring + counts.times + 1);
+    counts = await runOnce(winner, counts, { stage: 'measuring', upcoming }, search);
+  }
   return counts;
 }
 
@@ -66,7 +71,8 @@ async function compare(
         counts.failures < failuresToWin &&
         !search.budget.isSpent(comparingShare)
       ) {
-        const next = await runOnce(candidate, counts, 'comparing', search);
+        const upcoming = planLaterTurns(scores, candidate);
+        const next = await runOnce(candidate, counts, { stage: 'comparing', upcoming }, search);
         hasFailed = next.failures > counts.failures;
         counts = next;
       }
@@ -81,6 +87,22 @@ async function compare(
   return getFailures(best) > 0 ? best : (candidates.at(-1) ?? best);
 }
 
+/** Yields the runs that follow one of this candidate, as long as none of them fails. */
+function* planLaterTurns(
+  scores: ReadonlyMap<Candidate, MeasuredPlan>,
+  current: Candidate,
+): Generator<Plan> {
+  const all = [...scores];
+  const own = all.findIndex(([candidate]) => candidate === current);
+  const order = [...all.slice(own + 1), ...all.slice(0, own)];
+  for (const [{ planFor }, { times }] of order) yield planFor(firstSeeds.comparing + times);
+}
+
+interface Turn {
+  readonly stage: keyof typeof firstSeeds;
+  readonly upcoming: Iterable<Plan>;
+}
+
 function createCounts({ workload, flags }: SeedPlan): MeasuredPlan {
   return { workload, flags, failures: 0, times: 0 };
 }
@@ -88,12 +110,12 @@ function createCounts({ workload, flags }: SeedPlan): MeasuredPlan {
 async function runOnce(
   { planFor }: Candidate,
   counts: MeasuredPlan,
-  stage: keyof typeof firstSeeds,
+  { stage, upcoming }: Turn,
   { showsBug, budget, onRun }: PlanSearch,
 ): Promise<MeasuredPlan> {
   const seed = firstSeeds[stage] + counts.times;
   budget.spend();
-  const hasFailed = await showsBug(planFor(seed));
+  const hasFailed = await showsBug(planFor(seed), upcoming);
   if (hasFailed === undefined) return counts;
   const next = {
     ...counts,

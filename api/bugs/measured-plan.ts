@@ -2,6 +2,7 @@ import { isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/options/nearest.ts';
 import { type Recurrence, isRecurrence } from '../../runner/verdict/rates.ts';
 import { type PlanFlags, type SeedPlan, validatePlanFlags } from './seed-plan.ts';
+import { upgradeValues } from '../../results/format.ts';
 
 /** A plan, and how many of the seeds that ran with it showed a bug. */
 export interface MeasuredPlan extends SeedPlan, Recurrence {
@@ -16,7 +17,8 @@ export function parseMeasuredPlan(value: unknown): MeasuredPlan {
   if (!isObject(value)) throw new Error(`expected a plan, got ${JSON.stringify(value)}`);
   const fields = ['workload', 'flags', 'failures', 'times', 'seed', 'isBred', 'isSelected'];
   assertKnown(Object.keys(value), fields, 'a field of a plan');
-  const { workload, flags, seed = 0, isBred = true, isSelected = true } = value;
+  const flags = isObject(value.flags) ? upgradeValues(value.flags) : value.flags;
+  const { workload, seed = 0, isBred = true, isSelected = true } = value;
   if (typeof workload !== 'string' || !isPlanFlags(flags)) {
     throw new Error('expected a plan with a "workload", and "flags" whose values are strings');
   }

@@ -1,9 +1,10 @@
 // Which of a project's bugs apply to a run.
 import { hash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { tryParseExactJson } from '../../core/exact-json.ts';
+import { readTextFile } from '../../core/host/text-file.ts';
 import { isObject } from '../../core/json.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import type { Plan } from '../../core/run/run.ts';
@@ -32,7 +33,7 @@ export function isBugFile(path: string): boolean {
   if (!isFile(path)) return false;
   if (findBugDirectory(path) !== undefined) return true;
   if (statSync(path).size > maxSniffedBytes) return false;
-  const content = tryParseExactJson(readFileSync(path, 'utf8').replace(/^\uFEFF/u, ''));
+  const content = tryParseExactJson(readTextFile(path));
   return isObject(content) && 'identity' in content && 'plan' in content;
 }
 

@@ -8,6 +8,7 @@ import { isSameBug } from '../../diagnosis/bugs/identity.ts';
 import {
   type BugPattern,
   covers,
+  coversEveryWrongResult,
   findRemembered,
   formatPattern,
   isKnown,
@@ -24,7 +25,7 @@ import type { ProgressOptions } from '../progress-options.ts';
 import { loadParts } from '../registry/parts.ts';
 import { type SavedRun, admitRun, openRun } from '../run/open-run.ts';
 import { assertValuesTrusted } from '../saved-data/trust.ts';
-import { type BugFile, type BugRecord, parseLogLine, toBugFile, writeBugFile } from './bug-file.ts';
+import { type BugFile, type BugRecord, parseLogLine, writeBugFile } from './bug-file.ts';
 import { type BugRates, findOwnRate, readRates, selectRates } from './campaign-rates.ts';
 import { chooseRate } from './find-plan.ts';
 import { type RememberStep, measureBug } from './measure-bug.ts';
@@ -79,12 +80,14 @@ export async function remember(call: RememberOptions = {}): Promise<RememberResu
   const covering = findEarlierFile(files, bug, logLine);
   const remembered = files.filter((each) => each !== covering);
   const draft = draftPattern(bug, { earlier: covering, logLine, rates, remembered });
+  rejectTooWide(draft, saved);
 
   onNote?.(`dtest remember ${saved.directory.path} · ${bug.title}`);
   const subject = { saved, plan, parts, bug, pattern: draft, remembered };
   const progress = { signal, onProgress, onNote };
   const { measured, needs, notes } = await measureBug(subject, options, progress);
   const pattern = { ...draft, needs };
+  rejectTooWide(pattern, saved);
   const earlier = files.find((each) => formatPattern(each) === formatPattern(pattern)) ?? covering;
   // The campaign has counted the runs with and without a new log line alike.
   const counted = pattern.logLine === covering?.logLine ? rates : undefined;
@@ -95,7 +98,7 @@ export async function remember(call: RememberOptions = {}): Promise<RememberResu
     isCounted: counted !== undefined,
   });
   const record: BugRecord = {
-    schema: pattern.isFormer === true ? 1 : 2,
+    schema: 2,
     title: earlier?.title ?? bug.title,
     status: 'known',
     note: options.note ?? earlier?.note ?? '',
@@ -108,7 +111,7 @@ export async function remember(call: RememberOptions = {}): Promise<RememberResu
     campaigns: mergeRates(kept, counted),
     measured: describeMeasurement(),
   };
-  const file = toBugFile(record, earlier?.path ?? chooseFreePath(chooseBugPath(scope, pattern)));
+  const file = { ...record, path: earlier?.path ?? chooseFreePath(chooseBugPath(scope, pattern)) };
   await writeBugFile(file);
   return {
     path: file.path,
@@ -144,9 +147,9 @@ interface PatternSources {
 /** Returns what is known before any further run. An approximate bug needs what all of its failures had. */
 function draftPattern(bug: RunBug, sources: PatternSources): BugPattern {
   const { earlier, rates, logLine = earlier?.logLine } = sources;
-  // The identity in a file of 0.4.0 is replaced, unless the run is of that version too.
-  const { identity } = earlier !== undefined && earlier.isFormer === bug.isFormer ? earlier : bug;
-  const pattern = { identity, title: bug.title, isFormer: bug.isFormer, logLine };
+  // A file that lists symptoms is replaced by one that says what the bug needs.
+  const { identity } = earlier !== undefined && earlier.symptoms === undefined ? earlier : bug;
+  const pattern = { identity, title: bug.title, logLine };
   if (bug.isApproximate !== true) return pattern;
   // Earlier failures say nothing about a new log line, unless they are known to have it.
   const isCounted = logLine === earlier?.logLine;
@@ -162,6 +165,13 @@ function draftPattern(bug: RunBug, sources: PatternSources): BugPattern {
   return { ...pattern, needs: intersectClasses(...seen.filter((each) => each !== undefined)) };
 }
 
+function rejectTooWide(pattern: BugPattern, { directory }: SavedRun): void {
+  if (!coversEveryWrongResult(pattern)) return;
+  throw new UsageError(
+    `expected a bug that can be told from others, but this one needs no particular fault, so its file would cover every wrong result; add --log-line with a text that your program logs when it occurs, or fix it and confirm that with dtest replay ${shellQuote(directory.path)}`,
+  );
+}
+
 function requireBug(saved: SavedRun, bugNumber: number | undefined): RunBug {
   const bug = selectBug(saved, bugNumber, listBugsAndDoubts);
   const path = shellQuote(saved.directory.path);
@@ -170,9 +180,11 @@ function requireBug(saved: SavedRun, bugNumber: number | undefined): RunBug {
       `expected a failed run, or one with a doubt that may be a bug, but ${path} is ${saved.results?.valid ?? 'aborted'}; name a run that a campaign lists under one of its bugs`,
     );
   }
-  if (!isUnexplained(bug) || saved.results?.causes !== undefined) return bug;
+  const { causes, exposure } = saved.results ?? {};
+  const lacksFaults = bug.isApproximate === true && exposure === undefined;
+  if (!lacksFaults && (!isUnexplained(bug) || causes !== undefined)) return bug;
   throw new UsageError(
-    `expected a run with the cause of its failure, but an earlier dtest saved ${path}; run dtest replay ${path}, and remember the run that this saves`,
+    `expected a run with the cause of its failure, but ${path} has not recorded it; run dtest replay ${path}, and remember the run that this saves`,
   );
 }
 
@@ -239,7 +251,7 @@ function listRemarks(
   if (earlier?.status === 'fixed') remarks.push('it was marked as fixed, and is now known again');
   if (measured.failures === 0) {
     const consequence = hasKnownRate(file.plan)
-      ? 'the file has the plan and the counts from before'
+      ? 'the file has the plan from before, and those runs lower its rate'
       : 'its rate is unknown, and a replay cannot say how sure a fix is; raise --budget to measure it';
     const missed =
       measured.times === 0

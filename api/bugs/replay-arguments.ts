@@ -18,7 +18,8 @@ export function admitBugSystem({ system, path }: BugFile): string {
 
 /** Formats the command. `plan` is any plan with the file's settings. */
 export function formatConfirmCommand(file: BugFile, system: System, plan: Plan): string {
-  const needsSystem = getPlanWorld(file.plan) === 'there' || isRefused(() => admitBugSystem(file));
+  const needsSystem =
+    getPlanWorld(file.plan) === 'existing' || isRefused(() => admitBugSystem(file));
   const named = system.file === undefined ? system.name : `./${relative('.', system.file.path)}`;
   const trust = { origin: queueOrigin, trustValues: false };
   const words = [

@@ -9,13 +9,10 @@ import { maskData } from '../../core/secrets/mask.ts';
 import type { System } from '../../core/system/system.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { toFlagName } from '../options/accept.ts';
-import { parseArguments } from '../options/arguments.ts';
-import { findFaultSchedule } from '../plan/fault-schedule.ts';
+import { parseArguments, readArguments } from '../options/arguments.ts';
 import { maskedDefault } from '../plan/masked-settings.ts';
-import { measureProgram } from '../plan/measure-program.ts';
 import { runOptions } from '../plan/options.ts';
-import { createPlan } from '../plan/plan.ts';
-import { buildWithProgress } from '../plan/program.ts';
+import { prepareTest, resolveWithParts } from '../plan/resolve-test.ts';
 import { parseSetting } from '../plan/settings.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import type { Parts } from '../registry/parts.ts';
@@ -123,14 +120,12 @@ export async function createSeedPlanner(
   { signal, onNote }: Pick<ProgressOptions, 'signal' | 'onNote'> = {},
 ): Promise<SeedPlanner> {
   validatePlanFlags(flags);
-  const accepted = parseArguments(runOptions, toArguments(flags));
-  const options = { ...accepted, schedule: await findFaultSchedule(accepted) };
-  const world = getPlanWorld({ flags });
-  await buildWithProgress(parts.system, world, onNote);
-  const draft = createPlan(parts, world, { ...options, seed: 0 });
-  const isWideSwarm = options.swarm === 'wide';
-  const profile = await measureProgram(draft, parts, { isWideSwarm, signal, onNote });
-  return (seed) => createPlan(parts, world, { ...options, ...profile, seed });
+  const test = await resolveWithParts(parts, {
+    ...readArguments(runOptions, toArguments(flags)),
+    seed: 0,
+  });
+  const prepared = await prepareTest(test, getPlanWorld({ flags }), { signal, onNote });
+  return (seed) => prepared.createPlan({ seed });
 }
 
 /** As in a campaign, a plan is simulated unless it names another world. */

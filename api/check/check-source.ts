@@ -149,7 +149,7 @@ export async function resolveCheckerRequest(
   const { checkers, model, ofCheckers } = settings;
   const loaded = typeof model === 'string' ? await loadModel(model) : model;
   return withSavedRunChecker(
-    source.name,
+    source,
     { checkers, model: loaded, options: ofCheckers },
     settings.options.system,
   );

@@ -175,7 +175,7 @@ async function checkOne(file: string, open: SourceOpener, work: CheckState): Pro
     { signal, onProgress, omitsEvidence },
     subprocess,
   );
-  const checked = await withRunOutcome(found);
+  const checked = await withRunOutcome(found, settings);
   await afterCheck(checked, { source, settings, signal, subprocess });
   return checked;
 }

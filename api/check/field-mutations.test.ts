@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { formatEdn } from '../../histories/formats/edn/print.ts';
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
@@ -261,7 +261,7 @@ describe('renaming, moving or adding a field', () => {
       );
       const several = fc.array(mutations, { minLength: 6, maxLength: 6 });
       const seen = new Set<string>();
-      const property = fc.asyncProperty(histories, files, several, async (history, file, all) => {
+      const property = fc.property(histories, files, several, async (history, file, all) => {
         const expected = await findResult('h.jsonl', writeEvents(history, writeJepsen));
         const records = write(history);
         // In a custom layout, a value that was never written may be the initial one.

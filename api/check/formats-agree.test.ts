@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import { tries } from '../../core/testing/tries.ts';
@@ -149,7 +149,7 @@ it.each(Object.entries(results))(
   async (bug, getResult) => {
     const truth = bug === 'no bug' ? 'valid' : 'invalid';
     let isFirst = true;
-    const property = fc.asyncProperty(
+    const property = fc.property(
       validBeginnings,
       fc.constantFrom(1, 3, 12),
       async (beginning, length) => {

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { readJsonFile, readTextFile } from '../../core/host/text-file.ts';
 import type { Completed } from '../../core/options/option.ts';
 import { findGaps, gapMarker } from '../../histories/mapping/print/source-text.ts';
 import {
@@ -35,7 +36,7 @@ export async function loadMappingFunction(
 ): Promise<MappingFunction | undefined> {
   if (typeof source !== 'string') return source;
   if (!existsSync(source)) throw new UsageError(`expected a mapping, found no file at ${source}`);
-  const gaps = describeGaps(readFileSync(source, 'utf8'));
+  const gaps = describeGaps(readTextFile(source));
   if (gaps.length > 0) {
     throw new UsageError(
       [`expected ${source} to have no gaps; replace each ${gapMarker}:`, ...gaps].join('\n  '),
@@ -79,6 +80,6 @@ export function loadMapping(flags: MappingFlags): Mapping {
 
 function readMappingFile(path: string): Json {
   return blameInput(`expected a JSON file with a mapping at ${path}`, () =>
-    parseExactJson(readFileSync(path, 'utf8').replace(/^\uFEFF/, '')),
+    readJsonFile(path, parseExactJson),
   );
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { findGaps } from '../../histories/mapping/print/source-text.ts';
 import { tries } from '../../core/testing/tries.ts';
@@ -220,7 +220,7 @@ const flagLayouts = fc.record({
 });
 
 it('a flag that is false after an error and for a missing key hides no violation and invents none', async () => {
-  const property = fc.asyncProperty(fc.noBias(steps), flagLayouts, async (drawn, layout) => {
+  const property = fc.property(fc.noBias(steps), flagLayouts, async (drawn, layout) => {
     const { readFlag, deleteFlag, status, nothing, hasInit } = layout;
     const state = new Map<string, number>();
     const ending = ['put', 'get', 'delete', 'delete'].map((op) => ({ op, key: 'z', luck: 9 }));

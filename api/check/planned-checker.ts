@@ -4,13 +4,14 @@ import { planFile } from '../../results/run-directory.ts';
 import { workloads } from '../../workloads/index.ts';
 import { createChecker, listCheckerFlags } from '../plan/checker-options.ts';
 import { type PortablePlan, findSavedWorkload } from '../saved-data/saved-paths.ts';
-import { findOrigin } from '../saved-data/trust.ts';
+import { findOrigin, getFileOrigin } from '../saved-data/trust.ts';
 import { checkerOptions } from '../../histories/check/checker-options.ts';
 import type { ChosenChecker } from '../../histories/check/choose-checker.ts';
 
 export interface PlannedCheckerRequest {
-  /** The run's directory. */
-  readonly directory: string;
+  /** The run's directory. Absent if the plan is that of the history's own record. */
+  readonly directory: string | undefined;
+  readonly file: string;
   /** Replaces the system file that the plan names. */
   readonly system: string | undefined;
   /** Override the checker options of the plan. */
@@ -23,11 +24,11 @@ export interface PlannedCheckerRequest {
  */
 export async function createPlannedChecker(
   saved: PortablePlan,
-  { directory, system, options }: PlannedCheckerRequest,
+  { directory, file, system, options }: PlannedCheckerRequest,
 ): Promise<ChosenChecker | null> {
   const hasFile = system !== undefined || saved.plan.systemFile !== undefined;
   if (!hasFile && !Object.hasOwn(workloads, saved.plan.workload)) return null;
-  const origin = findOrigin([directory], planFile);
+  const origin = directory === undefined ? getFileOrigin(file) : findOrigin([directory], planFile);
   const { plan, workload } = await findSavedWorkload(saved, origin, system);
 
   const supported = listCheckerFlags(workload);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { tries } from '../../core/testing/tries.ts';
 import { isInputError } from '../../histories/check/input-errors.ts';
@@ -28,24 +28,20 @@ async function findVerdict(options: CheckOptions): Promise<string> {
 }
 
 it('an unknown layout gets no wrong verdict, also with the advice or the generated mapping', async () => {
-  const property = fc.asyncProperty(
-    recordedHistories,
-    recorderLayouts,
-    async (histories, layout) => {
-      for (const [truth, history] of Object.entries(histories)) {
-        const { name, text } = writeRecording(history, layout);
-        const files = save(name, text);
-        const mapping = save('m.ts', await generateForFile(files));
-        expect([truth, 'unknown']).toContain(await findVerdict({ files }));
-        expect([truth, 'unknown']).toContain(await findVerdict({ files, mapping }));
-      }
-    },
-  );
+  const property = fc.property(recordedHistories, recorderLayouts, async (histories, layout) => {
+    for (const [truth, history] of Object.entries(histories)) {
+      const { name, text } = writeRecording(history, layout);
+      const files = save(name, text);
+      const mapping = save('m.ts', await generateForFile(files));
+      expect([truth, 'unknown']).toContain(await findVerdict({ files }));
+      expect([truth, 'unknown']).toContain(await findVerdict({ files, mapping }));
+    }
+  });
   await fc.assert(property, { seed: 44, numRuns: tries(60), endOnFailure: true });
 });
 
 it('flags that name the fields give the true verdict, and a mapping without gaps', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     recordedHistories,
     recorderLayouts,
     fc.constantFrom('json', 'csv'),

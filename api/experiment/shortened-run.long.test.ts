@@ -4,7 +4,7 @@ import { isLinux } from '../../core/host/platform.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import raft from '../../examples/go-raft/kv.system.ts';
 import type { RunOptions } from '../../index.ts';
-import { type SimulationResult, simulate } from '../plan/simulate.ts';
+import { type SimulationResult, simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from '../run/run.ts';
 import { simulateShortened } from './shortened-run.ts';
 

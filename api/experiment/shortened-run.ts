@@ -12,7 +12,7 @@ import type { ShortenedRun, ShortenedRunBug } from '../../diagnosis/experiment/s
 import { toCauseCall } from '../../diagnosis/links/calls.ts';
 import { toLinkedFault } from '../../diagnosis/links/storage-links.ts';
 import { findRolesAt, isSoleLeader, listRoleChanges } from '../../diagnosis/roles.ts';
-import { type SimulationResult, simulate } from '../plan/simulate.ts';
+import { type SimulationResult, simulate } from '../evaluate/simulate.ts';
 import type { Parts } from '../registry/parts.ts';
 
 /** An act on the simulation's clock. */

@@ -11,7 +11,7 @@ import type {
   ProgramObserver,
   Trace,
 } from '../../worlds/simulator/trace.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import type { Parts } from '../registry/parts.ts';
 import { RunClock } from './run-clock.ts';
 

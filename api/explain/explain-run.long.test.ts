@@ -3,7 +3,7 @@ import type { Plan, Run } from '../../core/run/run.ts';
 import { findSeed } from '../../core/testing/find-seed.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';
 import { listSearches, createSearchPlanner } from '../../scripts/bugs/search.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { explainRun } from './explain-run.ts';
 
 async function runOf(plan: Plan): Promise<Run> {

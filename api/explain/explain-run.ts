@@ -15,7 +15,7 @@ import { historyFile } from '../../results/run-directory.ts';
 import { encodeAppended, encodeKey } from '../../systems/json-bytes.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { isSameHistory } from './trace-messages.ts';
 import { createTraceRecorder } from './trace-recorder.ts';
 

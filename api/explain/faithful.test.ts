@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkers, pageOf } from '../../checkers/index.ts';
 import { linearizable } from '../../checkers/linearizability/index.ts';
@@ -94,7 +94,7 @@ describe('the steps have what the headline names, and agree with the history and
     const operations = readExample(pageOf(entry).section);
     let invalid = 0;
     await fc.assert(
-      fc.asyncProperty(fc.nat(), async (seed) => {
+      fc.property(fc.nat(), async (seed) => {
         if (await expectFaithfulCheck(checker, disturb(operations, seed))) invalid++;
       }),
       { numRuns: 5 },

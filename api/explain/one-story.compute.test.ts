@@ -6,7 +6,7 @@ import { findEvidenceRegions } from '../../reports/operations/evidence-regions.t
 import { bundledSystems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
 import { type BugSearch, listSearches, createSearchPlanner } from '../../scripts/bugs/search.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { needsPlantedBug, planWorkload, simulatedWorkloads } from '../testing/workload-systems.ts';
 import { explainRun } from './explain-run.ts';
 import { expectFaithful } from './testing/expect-faithful.ts';

@@ -4,7 +4,7 @@ import { isFaultEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { Run } from '../../core/run/run.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { recordProtocol } from './trace-messages.ts';
 
 const traceViolationMessages = async (run: Run) => (await recordProtocol(run))?.messages ?? null;

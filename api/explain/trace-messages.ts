@@ -6,7 +6,7 @@ import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import type { MessageRecord } from '../../reports/messages/message-record.ts';
 import { createMessageCollector } from '../../reports/messages/collect.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { findFocus } from '../../diagnosis/focus.ts';
 import { TimelineRecorder } from './timeline-recorder.ts';

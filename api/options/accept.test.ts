@@ -1,6 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { splitCheckerOptions } from '../../histories/check/checker-options.ts';
-import { formatCheckerFlags, parseCheckerFlags } from './option-values.ts';
 import { type RunFlags, runOptions } from '../plan/options.ts';
 import { shrinkOptions } from '../shrink/options.ts';
 import { validateOptions } from './accept.ts';
@@ -18,9 +16,6 @@ describe('library options', () => {
     [{ readRatio: '90%' }, { readRatio: 0.9 }],
     [{ init: 0 }, { init: '0' }],
     [{ init: '"a"' }, { init: '"a"' }],
-    [{ world: 'existing' }, { world: 'there' }],
-    [{ world: 'there' }, { world: 'there' }],
-    [{ staleReads: 'convict' }, { staleReads: 'forbid' }],
   ])('accept %j', (given, expected) => {
     expect(validateOptions(runOptions, given)).toMatchObject(expected);
   });
@@ -41,14 +36,3 @@ describe('library options', () => {
     expect(() => validateOptions(runOptions, { time: 30 })).toThrow("such as '30s' or '30ms'");
   });
 });
-
-it.each(['stale-reads', 'negative-balances', 'real-time'])(
-  '--%s forbid reaches the checker under its stored name, and is printed as forbid',
-  (flag) => {
-    const options = parseCheckerFlags({ [flag]: 'forbid' });
-    const [name = ''] = Object.keys(options);
-    expect(options).toEqual({ [name]: 'convict' });
-    expect(splitCheckerOptions({ [name]: 'forbid' }).ofCheckers).toEqual(options);
-    expect(formatCheckerFlags({ [name]: 'convict' })).toEqual([[flag, 'forbid']]);
-  },
-);

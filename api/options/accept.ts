@@ -41,13 +41,8 @@ export function normalizeValue(option: Option, value: unknown): unknown {
   return Object.entries(value).map((entry) => entry.join('='));
 }
 
-function normalizeText(
-  { accepts, values, valueAliases = {} }: TextOption,
-  value: unknown,
-): unknown {
-  if (typeof value === 'string') {
-    return Object.hasOwn(valueAliases, value) ? valueAliases[value] : value;
-  }
+function normalizeText({ accepts, values }: TextOption, value: unknown): unknown {
+  if (typeof value === 'string') return value;
   if (accepts === 'json' || (accepts === 'objects' && Array.isArray(value)))
     return JSON.stringify(value);
   if (accepts === 'number' && typeof value === 'number') return String(value);

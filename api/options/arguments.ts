@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { UsageError, messageOf } from '../../core/failure.ts';
-import { validateOptions, toFlagName } from './accept.ts';
-import type { Completed, Option, Options } from '../../core/options/option.ts';
+import { validateOptions, toFlagName, toPropertyName } from './accept.ts';
+import type { Completed, Given, Option, Options } from '../../core/options/option.ts';
 
 /**
  * Parses and validates command-line arguments, such as those that a campaign saves: `--rate 17
@@ -11,13 +11,21 @@ export function parseArguments<Table extends Options>(
   table: Table,
   argv: readonly string[],
 ): Completed<Table> {
+  return validateOptions(table, readArguments(table, argv));
+}
+
+/** Parses command-line arguments into the options that they give, without validation and defaults. */
+export function readArguments<Table extends Options>(
+  table: Table,
+  argv: readonly string[],
+): Given<Table> {
   const byFlag = new Map(Object.entries(table).map(([name, option]) => [toFlagName(name), option]));
   const given = Object.entries(parseFlags(byFlag, argv)).map(([flag, text]) => {
     const option = byFlag.get(flag);
     const isNumber = option?.kind === 'number' && text !== '' && !Number.isNaN(Number(text));
-    return [`--${flag}`, isNumber ? Number(text) : text] as const;
+    return [toPropertyName(flag), isNumber ? Number(text) : text] as const;
   });
-  return validateOptions(table, Object.fromEntries(given));
+  return Object.fromEntries(given) as Given<Table>;
 }
 
 /** Formats option values as command-line arguments, such as `--rate 17,50 --fail-fast`. */
@@ -31,8 +39,9 @@ export function formatArguments(
     if (value === undefined || value === false) return [];
     if (value === true) return [flag];
     const texts = [value as string | number | readonly string[]].flat().map(String);
-    if (option.kind !== 'several') return texts.flatMap((text) => [flag, text]);
-    return [flag, texts.join(option.separator ?? ',')];
+    const words = option.kind === 'several' ? [texts.join(option.separator ?? ',')] : texts;
+    // A separate word that begins with a dash would be taken for a flag.
+    return words.flatMap((word) => (word.startsWith('-') ? `${flag}=${word}` : [flag, word]));
   });
 }
 

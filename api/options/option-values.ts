@@ -1,8 +1,4 @@
-import {
-  checkerOptions,
-  storedForbid,
-  toStoredValue,
-} from '../../histories/check/checker-options.ts';
+import { checkerOptions } from '../../histories/check/checker-options.ts';
 import { formatDuration, parseDuration } from '../durations.ts';
 import { UsageError } from '../../core/failure.ts';
 import type { CheckerOptions } from '../../checkers/index.ts';
@@ -29,10 +25,9 @@ export function parseCheckerFlags(given: Readonly<Record<string, string>>): Chec
 
 /** Formats checker options as pairs of flag name and text, the inverse of `parseCheckerFlags`. */
 export function formatCheckerFlags(options: JsonObject): readonly (readonly [string, string])[] {
-  return Object.entries(checkerOptions).flatMap(([flag, { option, means, valueAliases }]) => {
+  return Object.entries(checkerOptions).flatMap(([flag, { option, means }]) => {
     const value = options[option];
     if (value === undefined) return [];
-    if (valueAliases !== undefined && value === storedForbid) return [[flag, 'forbid']];
     if (means === 'duration' && typeof value === 'number') return [[flag, formatDuration(value)]];
     if (means === 'list') return [[flag, (value as readonly string[]).join(',')]];
     return [[flag, means !== 'json' && typeof value === 'string' ? value : JSON.stringify(value)]];
@@ -43,7 +38,7 @@ export function formatCheckerFlags(options: JsonObject): readonly (readonly [str
 function parseOptionValue(flag: string, text: string): Json {
   switch (checkerOptions[flag]?.means) {
     case undefined:
-      return toStoredValue(checkerOptions[flag]?.option ?? flag, text);
+      return text;
     case 'json':
       return parseJson(flag, text);
     case 'integer':

@@ -28,7 +28,7 @@ it.each<[PlanChoices, string]>([
   [{ time: '10s' }, 'for at least 20 s'],
   [{ nemesis: 'kill' }, 'add ambush to --nemesis'],
 ])('a run with %j says how to aim at elections', (choices, advice) => {
-  expect(listUnaimedElections(planBundled(choices, 'local'), raft).join()).toContain(advice);
+  expect(listUnaimedElections(planBundled(choices, 'local'), raft)[0]?.reason).toContain(advice);
 });
 
 it('a system without elections gets neither ambushes nor the advice', () => {

@@ -3,6 +3,7 @@ import { type Role, listFailoverRoles } from '../../core/system/roles.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
 import { ambush } from '../../nemesis/ambush.ts';
 import { minTimeForElectionsMs } from '../../runner/faults/election-plan.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
@@ -31,12 +32,17 @@ export function whyElectionsUnaimed(system: System, { world, timeMs }: RunShape)
 }
 
 /** Says so if a run with faults on real nodes that hold elections has none that aims at them. */
-export function listUnaimedElections(plan: Plan, system: System): string[] {
+export function listUnaimedElections(plan: Plan, system: System): RecordEntry[] {
   const isLeftOut =
     !worldTraits[plan.world].hasVirtualTime &&
     plan.faults.length > 0 &&
     plan.faults.every(({ kind }) => kind !== ambush.name) &&
     findElectingRole(system, plan.nodes) !== undefined;
   if (!isLeftOut) return [];
-  return [`aimed elections (${whyElectionsUnaimed(system, plan) ?? 'add ambush to --nemesis'})`];
+  return [
+    createUntried(
+      'aimed elections',
+      whyElectionsUnaimed(system, plan) ?? 'add ambush to --nemesis',
+    ),
+  ];
 }

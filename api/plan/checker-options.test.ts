@@ -10,7 +10,7 @@ import { planCommand } from '../testing/plans.ts';
 import { formatRunCommand } from './command-line.ts';
 import { runOptions } from './options.ts';
 import { createPlan } from './plan.ts';
-import { simulate } from './simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 
 async function planCustom(
   checkerOptions: NonNullable<SystemDefinition['checkerOptions']>,
@@ -57,8 +57,8 @@ it('a system states its guarantee, and flags override it', async () => {
     staleReads: 'allow',
     settleMs: 2000,
   });
-  const strict = await planCustom(declared, ['--stale-reads', 'convict']);
-  expect(strict.checkerOptions?.staleReads).toBe('convict');
+  const strict = await planCustom(declared, ['--stale-reads', 'forbid']);
+  expect(strict.checkerOptions?.staleReads).toBe('forbid');
 });
 
 it('the guarantee of a system may depend on its settings', async () => {
@@ -70,7 +70,12 @@ it('the guarantee of a system may depend on its settings', async () => {
   );
 });
 
-it.each([{ staleRead: 'allow' }, { staleReads: true }, { delivery: 'at-least-once' }])(
+it('a workload takes the part of a declared guarantee that it has', async () => {
+  const plan = await planCustom({ delivery: 'at-most-once', staleReads: 'regular' });
+  expect(plan.checkerOptions).toEqual({ staleReads: 'regular' });
+});
+
+it.each([{ staleRead: 'allow' }, { staleReads: true }])(
   'a system that declares %o is rejected before the run',
   async (declared) => {
     await expect(planCustom(declared)).rejects.toThrow('`checkerOptions` of the system small-kv');

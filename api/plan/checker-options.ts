@@ -1,10 +1,11 @@
 import { collectFinalEvidence, isConclusive } from '../../checkers/final-evidence.ts';
-import type { Checker } from '../../core/verdict/checker.ts';
+import type { Checker, DeclaredCheckerOptions } from '../../core/verdict/checker.ts';
 import { suggestWeakerGuarantee } from '../../core/verdict/guarantee.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { type Verdict, findDecidingPart } from '../../core/verdict/verdict.ts';
 import type { Plan } from '../../core/run/run.ts';
-import type { System, SystemTraits } from '../../core/system/system.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
 import type {
   PlannedCheckerOptions,
   Workload,
@@ -21,6 +22,7 @@ import { UsageError, blameInput } from '../../core/failure.ts';
 import { validateOptions, toFlagName } from '../options/accept.ts';
 import type { Completed } from '../../core/options/option.ts';
 import { defaultDeadlineMs } from '../../runner/phases/settle.ts';
+import { doubtUndeclared } from './undeclared.ts';
 import type { RunOption, RunOptionTable } from './run-option.ts';
 
 /**
@@ -31,9 +33,9 @@ export const runCheckerOptions = {
   staleReads: {
     ...describeRunFlag('stale-reads'),
     ...forbidOrAllow,
-    values: [...forbidOrAllow.values, 'regular', 'cache'],
+    values: [...forbidOrAllow.values, 'followers', 'regular', 'cache'],
     description:
-      'With allow, reads of registers, sets and counters may be stale, but a lost write or a value that was never written is still a violation. Registers also have regular, with which only a read during a write may return the old value, and cache, which allows any old value and any loss. Default: forbid.',
+      'With allow, reads of registers, sets and counters may be stale, but a lost write or a value that was never written is still a violation. Registers also have followers, with which a node that claims to lead may not return a stale value, regular, with which only a read during a write may return the old value, and cache, which allows any old value and any loss. Default: forbid.',
   },
   settle: {
     ...describeRunFlag('settle'),
@@ -61,6 +63,7 @@ export const runCheckerOptions = {
     kind: 'switch',
     group: 'Checker',
     description: 'Allow the holder of a lock to acquire it again. Checkers: lock.',
+    scope: 'promise',
     campaign: 'none',
     format: (plan) => plan.checkerOptions?.reentrant === true,
   },
@@ -80,11 +83,13 @@ export const runCheckerOptions = {
 
 /** Describes a flag of `dtest check` as an option of a run. */
 function describeRunFlag(flag: string): ReturnType<typeof describeCheckerFlag> & {
+  readonly scope: 'promise';
   readonly campaign: 'varied';
   readonly format: RunOption['format'];
 } {
   return {
     ...describeCheckerFlag(flag),
+    scope: 'promise',
     campaign: 'varied',
     format: (plan) => new Map(formatCheckerFlags(plan.checkerOptions ?? {})).get(flag),
   };
@@ -99,10 +104,7 @@ export function planCheckerOptions(
   plan: WorkloadOptions & Pick<Plan, 'settings' | 'world'>,
 ): Pick<Plan, 'checkerOptions'> {
   const { settings } = plan;
-  const stated = system.traits?.checkerOptions?.({ workload: workload.name, settings }) ?? {};
-  // The default workload has no scans, and must still run on a system that describes them.
-  const { scans: _, ...withoutScans } = stated;
-  const declared = workload.operations.includes('scan') ? stated : withoutScans;
+  const declared = selectApplicable(workload, listDeclaredOptions(system, workload, settings));
   const fromSystem = blameInput(`\`checkerOptions\` of the system ${system.name}`, () =>
     parseChoices(workload, validateOptions(runCheckerOptions, declared)),
   );
@@ -115,16 +117,33 @@ export function planCheckerOptions(
   return Object.keys(options).length === 0 ? {} : { checkerOptions: options };
 }
 
-/** For a workload that the user did not choose, drops the system's checker options of other workloads. */
-export function withApplicableOptions(system: System, workload: Workload): System {
+/** Returns what a system declares for a workload, including options that only other workloads have. */
+export function listDeclaredOptions(
+  { traits }: System,
+  { name }: Workload,
+  settings: Settings,
+): DeclaredCheckerOptions {
+  return traits?.checkerOptions?.({ workload: name, settings }) ?? {};
+}
+
+/**
+ * Leaves out the checker options that a workload lacks. A guarantee that is stated once for the whole
+ * system thus holds wherever it has a meaning, and does not rule out the other workloads.
+ */
+export function selectApplicable<Flags extends object>(workload: Workload, flags: Flags): Flags {
   const supported = listCheckerFlags(workload);
-  const declare: SystemTraits['checkerOptions'] = (context) =>
-    Object.fromEntries(
-      Object.entries(system.traits?.checkerOptions?.(context) ?? {}).filter(
-        ([name]) => supported.includes(toFlagName(name)) || !(name in runCheckerOptions),
-      ),
-    );
-  return { ...system, traits: { ...system.traits, checkerOptions: declare } };
+  const entries = Object.entries(flags).flatMap(([name, value]: [string, unknown]) => {
+    if (name in runCheckerOptions && !supported.includes(toFlagName(name))) return [];
+    // What a system promises of its scans says nothing about its transactions, which the same checker judges.
+    if (name === 'scans' && !workload.operations.includes('scan')) return [];
+    // Only registers have these two. Of any other object, such a system promises at least this.
+    const isTooFine =
+      name === 'staleReads' &&
+      (value === 'regular' || value === 'followers') &&
+      workload.checkerSpec?.hasWeakRegisters !== true;
+    return [[name, isTooFine ? 'allow' : value]];
+  });
+  return Object.fromEntries(entries) as Flags;
 }
 
 /** Weakens the guarantee if the system lacks optional operations. Throws if the options ask for more. */
@@ -171,7 +190,7 @@ function parseChoices(workload: Workload, choices: Choices): PlannedCheckerOptio
   }
   const { staleReads } = choices;
   if (
-    (staleReads === 'regular' || staleReads === 'cache') &&
+    (staleReads === 'followers' || staleReads === 'regular' || staleReads === 'cache') &&
     workload.checkerSpec?.hasWeakRegisters !== true
   ) {
     throw new UsageError(
@@ -209,7 +228,7 @@ export function createChecker(plan: Plan, workload: Workload): Checker {
   return {
     ...checker,
     async check(history, context) {
-      const verdict = await checker.check(history, context);
+      const verdict = await doubtUndeclared(plan, workload, checker).check(history, context);
       if (verdict.valid !== 'invalid') return verdict;
       for (const [flag, options] of listWeakerOptions(plan, workload)) {
         if (flag === '--stale-reads allow' && !mayBeLag(verdict, plan)) continue;

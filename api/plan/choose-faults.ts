@@ -190,7 +190,7 @@ function draftDefaultFaults(
     (targets('partition') || targets('kill'));
   // dtest cannot see whether an existing cluster stores its data.
   const restarts =
-    targets('kill') && context.world !== 'there' && system.traits?.fullRestart !== false;
+    targets('kill') && context.world !== 'existing' && system.traits?.fullRestart !== false;
   // Roles have more kinds of faults to get through.
   const intervalMs = isByRole && isTargeted ? context.intervalMs / 2 : context.intervalMs;
   const options = { ...toPlanOptions(kinds, context), intervalMs };

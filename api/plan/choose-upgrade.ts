@@ -1,4 +1,3 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import { UsageError } from '../../core/failure.ts';
@@ -29,7 +28,7 @@ export function chooseUpgrade(
   const { image, ...settings } = Object.fromEntries(assignments.map(parseSetting));
   if (image !== undefined && plan.world !== 'docker' && plan.world !== 'kubernetes') {
     throw new UsageError(
-      `--upgrade-to image=${image} needs --world docker or kubernetes, got ${formatWorld(plan.world)}`,
+      `--upgrade-to image=${image} needs --world docker or kubernetes, got ${plan.world}`,
     );
   }
   assertValidSettings(

@@ -4,7 +4,7 @@ import { toFlagName } from '../options/accept.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { runOptions } from './options.ts';
 import type { RunOption } from './run-option.ts';
-import { getDefaultLoad } from './swarm-ranges.ts';
+import { getDefaultLoad } from './swarm-profiles.ts';
 
 /** The shortest command that reproduces a plan. It is printed at the end of every run. */
 export function formatRunCommand(plan: Plan, system: System): string {

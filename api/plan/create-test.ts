@@ -1,6 +1,7 @@
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { World } from '../../core/cluster/world.ts';
+import { withLeaderClaims } from '../../runner/clients/leader-reads.ts';
 import { drawLengths, withLongValues } from '../../runner/clients/long-values.ts';
 import type { Test } from '../../runner/test.ts';
 import { chooseLoadBalancer } from '../../worlds/load-balancer/choose-load-balancer.ts';
@@ -27,7 +28,10 @@ export function createTest(
   const known = getNemeses(parts.system);
   const kinds = new Set(plan.faults.map(({ kind }) => kind));
   if (plan.fullRestart === true) kinds.add('kill');
-  const system = withPlannedValues(withPlannedInvariants(parts.system, plan), plan);
+  const clock = world.time?.clock ?? realClock;
+  const sending = withPlannedValues(withPlannedInvariants(parts.system, plan), plan);
+  const asksLeaders = plan.checkerOptions?.staleReads === 'followers';
+  const system = asksLeaders ? withLeaderClaims(sending, clock) : sending;
   const { viaBalancer } = plan;
   return {
     plan,
@@ -38,13 +42,15 @@ export function createTest(
     ...parts,
     system,
     nemeses: new Map([...kinds].map((kind) => [kind, lookUp('fault', known, kind)])),
-    clock: world.time?.clock ?? realClock,
+    clock,
     cluster: { runId, owner: ownerMark(), keep, workDir },
   };
 }
 
-function withPlannedValues(system: System, { valueSizes }: Plan): System {
-  return valueSizes === undefined ? system : withLongValues(system, drawLengths(valueSizes));
+function withPlannedValues(system: System, { valueSizes, workload }: Plan): System {
+  return valueSizes === undefined
+    ? system
+    : withLongValues(system, drawLengths(valueSizes, workload));
 }
 
 function withPlannedInvariants(system: System, plan: Plan): System {

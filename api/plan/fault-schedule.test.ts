@@ -7,7 +7,7 @@ import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts'
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { readFaultSchedule } from './fault-schedule.ts';
-import { simulate } from './simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 
 const directory = createSuiteDirectory();
 

@@ -1,9 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
+import { readJsonFile } from '../../core/host/text-file.ts';
 import { isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/options/nearest.ts';
 import { type Fault, type Intensity, intensities } from '../../core/faults/nemesis.ts';
-import { UsageError, blameInput, messageOf } from '../../core/failure.ts';
+import { UsageError, blameInput } from '../../core/failure.ts';
 import { importFile } from '../import-file.ts';
 import type { RunChoices } from './options.ts';
 
@@ -108,16 +108,12 @@ async function readContent(path: string): Promise<unknown> {
   if (extension !== '.json') {
     throw new UsageError(`expected --nemesis-file to end in .json, .ts or .js, got ${path}`);
   }
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
-    throw new UsageError(`expected a fault schedule in ${path}: ${messageOf(error)}`);
-  });
-  return parseJson(text, path);
+  return blameInput(`expected a fault schedule such as ${example}`, () => readJsonFile(path));
 }
 
-function parseJson(text: string, path: string): unknown {
-  // Some editors add a byte order mark.
-  return blameInput(`expected JSON in ${path}, such as ${example}`, (): unknown =>
-    JSON.parse(text.replace(/^\uFEFF/, '')),
+function parseJson(text: string, source: string): unknown {
+  return blameInput(`expected JSON in ${source}, such as ${example}`, (): unknown =>
+    JSON.parse(text),
   );
 }
 

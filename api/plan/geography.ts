@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs';
-import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import { UsageError, blameInput } from '../../core/failure.ts';
 import type { Geography, Regions } from '../../core/cluster/geography.ts';
-import { detectEncoding } from '../../results/encoding.ts';
+import { readJsonFile } from '../../core/host/text-file.ts';
 import { parseDuration } from '../durations.ts';
 
 /** Round numbers of the size that is usual between data centers. They describe no provider. */
@@ -46,9 +45,7 @@ export function parseGeography(
 ): Geography | undefined {
   const geography = regions === undefined ? parseRtt(rtt) : loadRegions(regions);
   if (geography === undefined || supportsGeography(world)) return geography;
-  throw new UsageError(
-    `expected --world local or docker with --rtt or --regions, got ${formatWorld(world)}`,
-  );
+  throw new UsageError(`expected --world local or docker with --rtt or --regions, got ${world}`);
 }
 
 /** Whether a world can place its nodes at a distance. */
@@ -70,9 +67,7 @@ function loadRegions(name: string): Regions {
 }
 
 function readRegions(path: string): Regions {
-  const bytes = readFileSync(path);
-  const content = JSON.parse(new TextDecoder(detectEncoding(bytes)).decode(bytes)) as object;
-  return validateRegions({ ...content, name: path });
+  return validateRegions({ ...(readJsonFile(path) as object), name: path });
 }
 
 /** Throws if a saved geography is not one that the options can give. */

@@ -5,6 +5,7 @@
 // A seed must give the same run in `dtest run` and in a campaign, and whether or not the result was
 // cached. The measurement therefore has a fixed plan, which depends on neither the seed nor the
 // load.
+import { findExitAtStart } from '../../core/cluster/incarnation.ts';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cluster } from '../../core/cluster/cluster.ts';
@@ -41,8 +42,9 @@ import {
   rememberMeasurement,
 } from './measurement-cache.ts';
 import type { Measurement } from './program-profile.ts';
-import { defaultLoad } from './swarm-ranges.ts';
+import { defaultLoad } from './swarm-profiles.ts';
 import { shouldMeasureSizes } from './value-sizes.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 /**
  * The upper limit of the time scale. A slower failover is more likely a bug than a design, and
@@ -62,8 +64,8 @@ export interface MeasureOptions extends ProgressOptions {
 export interface MeasuredProgram extends Measurement {
   /** Present if the failover was too slow to be the time scale. */
   readonly warning?: string;
-  /** Set if the cluster did not start, or did not pass its baseline. */
-  readonly isUnmeasured?: true;
+  /** Why the cluster did not start, or did not pass its baseline. */
+  readonly failedStart?: string;
 }
 
 /**
@@ -75,7 +77,7 @@ export async function measureProgram(
   parts: Parts,
   options: MeasureOptions,
 ): Promise<MeasuredProgram> {
-  if (draft.hasOpaqueNodes !== true) return {};
+  if (getNodeKind(draft) !== 'program') return {};
   const { system } = parts;
   const { isWideSwarm = false, needsCode = false, onNote } = options;
   const isGo = system.launch.go !== undefined;
@@ -95,8 +97,9 @@ export async function measureProgram(
   const isEnough =
     (!wanted.starts || recalled?.hasCostlyStarts !== undefined) &&
     (!wanted.sizes || recalled?.acceptedSizes !== undefined);
-  const found = (isEnough ? recalled : undefined) ?? (await measure(plan, parts, wanted, options));
-  if (found === undefined) return { isUnmeasured: true };
+  const found: MeasuredProgram =
+    (isEnough ? recalled : undefined) ?? (await measure(plan, parts, wanted, options));
+  if (found.failedStart !== undefined) return found;
   if (wanted.starts && found.hasCostlyStarts === true)
     onNote?.(`${system.name} is costly to start, so seeds have fewer restarts and longer runs`);
   if (isWideSwarm && found.hasNoDataFiles === true)
@@ -163,13 +166,16 @@ function createMeasuringPlan(draft: Plan): Plan {
 
 type Wanted = Readonly<Record<'elections' | 'starts' | 'sizes', boolean>>;
 
-/** Resolves with undefined if the cluster does not start. */
+/**
+ * Resolves with `failedStart` if the cluster does not become ready. If a node exits in this undisturbed start,
+ * a campaign would only repeat that in every seed, so it rejects for a wide swarm.
+ */
 async function measure(
   plan: Plan,
   parts: Parts,
   wanted: Wanted,
-  { signal, onNote, onProgress }: ProgressOptions,
-): Promise<Measurement | undefined> {
+  { signal, onNote, onProgress, isWideSwarm }: MeasureOptions,
+): Promise<MeasuredProgram> {
   const { name, settings } = parts.system;
   discoverInSettings(settings, plan.settings);
   const world = createSimulatedWorld();
@@ -191,9 +197,13 @@ async function measure(
   } catch (error) {
     await follower.writeLogs();
     if (error instanceof UnsupportedUse || signal?.aborted === true) throw error;
-    const message = maskSecrets(`${name} could not be measured: ${messageOf(error)}`);
-    for (const line of message.split('\n')) onNote?.(line);
-    return undefined;
+    if (isWideSwarm === true && findExitAtStart(error) !== undefined) {
+      const where = `its logs are in ${logsPath}`;
+      throw new Error(`expected ${name} to start without any fault; ${where}`, { cause: error });
+    }
+    const failedStart = maskSecrets(messageOf(error));
+    for (const line of `${name} could not be measured: ${failedStart}`.split('\n')) onNote?.(line);
+    return { failedStart };
   }
 }
 
@@ -218,20 +228,20 @@ async function experiment(
   // Only a program with elections is measured by every command, which must all give one plan.
   const hasUnusedKeys = wanted.elections && ready.readsAbsentKeys && ready.firstKey === 0;
   // This may crash the program, so nothing else can follow it.
-  const acceptedSizes = wanted.sizes ? await findAcceptedSizes(ready) : undefined;
+  const sizes = wanted.sizes ? await findAcceptedSizes(ready) : undefined;
   listener.signal?.throwIfAborted();
   return {
     ...elections,
-    ...(acceptedSizes && { acceptedSizes }),
+    ...sizes,
     ...(hasUnusedKeys && { hasUnusedKeys }),
     ...(hasNoDataFiles && { hasNoDataFiles }),
     ...(wanted.starts && { hasCostlyStarts }),
-    files: cluster.listRealFiles?.() ?? [],
+    files: cluster.programs?.listRealFiles() ?? [],
   };
 }
 
 function describeFailedStart({ notReady, logEnds = [] }: FailedStart, cluster: Cluster): string {
-  const { simulatorGaps = {} } = getSimulatorLimits(cluster.collectFacts?.());
+  const { simulatorGaps = {} } = getSimulatorLimits(cluster.programs?.collectFacts());
   const gaps = [...new Set(Object.values(simulatorGaps).flat())].toReversed();
   return [notReady, ...(gaps.length === 0 ? [] : [blameGaps(gaps)]), ...logEnds].join('\n');
 }

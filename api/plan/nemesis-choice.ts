@@ -1,4 +1,4 @@
-import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { Database } from '../../core/system/database.ts';
 import { findNearest } from '../../core/options/nearest.ts';
 import {
@@ -403,7 +403,7 @@ function assertFaultAvailable(nemesis: Nemesis, scope: NemesisScope): void {
   if (reason !== null) throw new UsageError(`the fault "${nemesis.name}" is impossible: ${reason}`);
   if (isAvailableIn(world, nemesis)) return;
   throw new UsageError(
-    `the fault "${nemesis.name}" needs --world ${(listSupportingWorlds(nemesis) ?? []).map(formatWorld).join(' or ')}, got ${formatWorld(world)}`,
+    `the fault "${nemesis.name}" needs --world ${(listSupportingWorlds(nemesis) ?? []).join(' or ')}, got ${world}`,
   );
 }
 
@@ -423,7 +423,7 @@ function assertVariantAvailable(nemesis: Nemesis, variant: string, scope: Nemesi
   const isAvailable = isAvailableIn(findVariantWorld(nemesis, scope), nemesis, variant);
   if (absent?.variants.includes(variant) === true && !isAvailable) {
     throw new UsageError(
-      `the fault "${name}:${variant}" is impossible in --world ${formatWorld(scope.world)}: ${absent.why}`,
+      `the fault "${name}:${variant}" is impossible in --world ${scope.world}: ${absent.why}`,
     );
   }
   if (restrictToMode([variant], nemesis, scope).length > 0) return;

@@ -1,4 +1,3 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import { intensities } from '../../core/faults/nemesis.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
@@ -24,7 +23,7 @@ import {
   formatUpgradeFlag,
 } from './plan-flags.ts';
 import { describeFallbacks } from './run-option.ts';
-import { defaultLoad } from './swarm-ranges.ts';
+import { defaultLoad } from './swarm-profiles.ts';
 import { hasDefaultTime } from './default-time.ts';
 import { formatValueSizes } from './value-sizes.ts';
 
@@ -50,6 +49,7 @@ export const runOptions = describeFallbacks({
     valueName: 'NAME',
     description:
       'System under test: a name from `dtest list systems`, the file of a system, protocol or async node, or maelstrom:COMMAND.',
+    scope: 'system',
     campaign: 'none',
     format: formatSystemFlag,
   },
@@ -59,6 +59,7 @@ export const runOptions = describeFallbacks({
     valueName: 'NAME',
     description:
       'Plant a known bug in the system, to see whether dtest detects it. See `dtest list bugs`.',
+    scope: 'system',
     campaign: 'varied',
     format: ({ settings: { bug }, systemFile }) =>
       bug === 'none' || systemFile !== undefined ? undefined : bug,
@@ -69,15 +70,15 @@ export const runOptions = describeFallbacks({
     default: 'auto',
     group: 'System',
     valueName: 'WORLD',
-    valueAliases: { existing: 'there' },
     description:
       'Where the nodes run: docker, local (processes), sim (deterministic simulation), kubernetes (with --context), existing (a running cluster), or auto (Docker if it is available and the system has an image, otherwise local).',
+    scope: 'run',
     campaign: 'none',
-    format: ({ world }) => formatWorld(world),
+    format: ({ world }) => world,
   },
   // The world adds these two to the `reproduce` line, since a plan is not tied to one cluster.
-  context: { ...kubernetesOptions.context, campaign: 'none', format: null },
-  helperImage: { ...kubernetesOptions.helperImage, campaign: 'none', format: null },
+  context: { ...kubernetesOptions.context, scope: 'run', campaign: 'none', format: null },
+  helperImage: { ...kubernetesOptions.helperImage, scope: 'run', campaign: 'none', format: null },
   nodes: {
     kind: 'number',
     char: 'n',
@@ -86,6 +87,7 @@ export const runOptions = describeFallbacks({
     group: 'System',
     description:
       'Number of nodes; at most 49 outside the simulator. Default: 5, unless the system specifies another number.',
+    scope: 'system',
     campaign: 'varied',
     format: ({ nodes }, system) => (nodes === getDefaultNodes(system) ? undefined : nodes),
   },
@@ -94,6 +96,7 @@ export const runOptions = describeFallbacks({
     group: 'System',
     valueName: 'DURATION',
     description: 'Round trip between any two nodes, such as 20ms, in the local and docker worlds.',
+    scope: 'run',
     campaign: 'none',
     format: ({ geography }) => geography && !('regions' in geography) && `${geography.rttMs}ms`,
   },
@@ -103,6 +106,7 @@ export const runOptions = describeFallbacks({
     valueName: 'NAME',
     description: 'Regions of the nodes: zones, continent, world, or a JSON file of round trips.',
     excludes: ['rtt'],
+    scope: 'run',
     campaign: 'none',
     format: ({ geography }) => geography && 'regions' in geography && geography.name,
   },
@@ -114,6 +118,7 @@ export const runOptions = describeFallbacks({
     group: 'Workload',
     description: 'Number of clients, each with one operation in flight.',
     fallback: defaultLoad.concurrency,
+    scope: 'run',
     campaign: 'varied',
     format: ({ concurrency }) => concurrency,
   },
@@ -124,6 +129,7 @@ export const runOptions = describeFallbacks({
     description:
       'Operations per second, sent on schedule even if responses are late (open loop). With 0, each client waits for its previous response (closed loop). A simulated program gets 50 by default.',
     fallback: defaultLoad.rate,
+    scope: 'run',
     campaign: 'varied',
     format: ({ rate }) => rate,
   },
@@ -134,6 +140,7 @@ export const runOptions = describeFallbacks({
     valueName: 'DURATION',
     description:
       'Duration of the workload and the fault injection, such as 2m. Default: 30s, or 45s with the default faults on real nodes.',
+    scope: 'run',
     campaign: 'varied',
     format: (plan, system) =>
       hasDefaultTime(plan, system) ? undefined : formatDuration(plan.timeMs),
@@ -144,6 +151,7 @@ export const runOptions = describeFallbacks({
     group: 'Workload',
     description: 'Stop after this many operations; 0 means no limit.',
     fallback: 0,
+    scope: 'run',
     campaign: 'varied',
     format: ({ ops }) => ops,
   },
@@ -154,6 +162,7 @@ export const runOptions = describeFallbacks({
     group: 'Workload',
     description: 'Number of keys in use at a time.',
     fallback: defaultLoad.keys,
+    scope: 'run',
     campaign: 'varied',
     format: ({ keys }) => keys,
   },
@@ -163,6 +172,7 @@ export const runOptions = describeFallbacks({
     group: 'Workload',
     description: 'Operations on a key before a new key replaces it.',
     fallback: 200,
+    scope: 'run',
     campaign: 'varied',
     format: ({ opsPerKey }) => opsPerKey,
   },
@@ -172,6 +182,7 @@ export const runOptions = describeFallbacks({
     valueName: 'BYTES',
     description:
       "Write texts of up to these sizes in place of some numbers, such as 0,300,5000, or none. Default: the system's `valueSizes`.",
+    scope: 'run',
     campaign: 'none',
     format: formatValueSizes,
   },
@@ -181,6 +192,7 @@ export const runOptions = describeFallbacks({
     valueName: 'RATIO',
     description: 'Fraction of operations that are reads, such as 0.9 or 90%.',
     fallback: defaultLoad.readRatio,
+    scope: 'run',
     campaign: 'varied',
     format: ({ readRatio }) => readRatio,
   },
@@ -190,6 +202,7 @@ export const runOptions = describeFallbacks({
     valueName: 'DURATION',
     description: 'Client timeout. An operation that times out is indeterminate.',
     fallback: '2s',
+    scope: 'system',
     campaign: 'varied',
     format: ({ timeoutMs }) => formatDuration(timeoutMs),
   },
@@ -200,6 +213,7 @@ export const runOptions = describeFallbacks({
     valueName: 'POLICY',
     description:
       'Send requests through a load balancer: the bundled one with this policy, or an installed HAProxy or nginx. Only in the local and docker worlds.',
+    scope: 'run',
     campaign: 'varied',
     format: ({ viaBalancer }) => viaBalancer,
   },
@@ -218,6 +232,7 @@ export const runOptions = describeFallbacks({
       'It adds ambush if the system reports its leader. ' +
       'With --world sim or --nemesis-interval it is partition,kill. ' +
       'A system with roles gets faults for each role.',
+    scope: 'run',
     campaign: 'none',
     format: formatNemesisFlag,
   },
@@ -227,6 +242,7 @@ export const runOptions = describeFallbacks({
     valueName: 'DURATION',
     description:
       'Mean time between the starts of two faults. Default: 5s; 10s in Kubernetes, half as long for the default faults of roles, and longer with --mode liveness.',
+    scope: 'run',
     campaign: 'varied',
     format: formatNemesisIntervalFlag,
   },
@@ -237,6 +253,7 @@ export const runOptions = describeFallbacks({
     valueName: 'LEVEL',
     description:
       'Severity of delays, clock errors and resource limits. Default: random for each fault.',
+    scope: 'run',
     campaign: 'varied',
     format: ({ nemesisIntensity }) => nemesisIntensity,
   },
@@ -247,6 +264,7 @@ export const runOptions = describeFallbacks({
     accepts: 'record',
     description:
       'Target version of the upgrade fault: image=app:2 in Docker or Kubernetes, or a setting of the system. Repeatable.',
+    scope: 'run',
     campaign: 'none',
     format: formatUpgradeFlag,
   },
@@ -257,6 +275,7 @@ export const runOptions = describeFallbacks({
     valueName: 'FILE',
     description:
       'Fault schedule (.json, .ts or .js) with the faults, times and target nodes. Replaces --nemesis.',
+    scope: 'run',
     campaign: 'none',
     format: formatNemesisFileFlag,
   },
@@ -267,6 +286,7 @@ export const runOptions = describeFallbacks({
     description:
       'safety: faults may affect any node, and no response may be wrong. liveness (simulator only): faults spare a majority, which must keep making progress.',
     fallback: 'safety',
+    scope: 'run',
     campaign: 'varied',
     format: ({ mode }) => mode,
   },
@@ -276,6 +296,7 @@ export const runOptions = describeFallbacks({
     valueName: 'DATE',
     description:
       'When the simulated wall clocks start, such as 2027-03-01 or 2027-03-01T14:30Z. Default for external programs: the next midnight in UTC.',
+    scope: 'run',
     campaign: 'varied',
     format: ({ conditions }) => conditions?.clocks.date,
   },
@@ -286,6 +307,7 @@ export const runOptions = describeFallbacks({
     description:
       'Check internal node invariants, and fail at the first violation. With off, check only externally visible behavior. Simulator only.',
     fallback: 'on',
+    scope: 'run',
     campaign: 'varied',
     format: ({ invariants }) => invariants,
   },
@@ -299,6 +321,7 @@ export const runOptions = describeFallbacks({
       'a subset of the faults. wide: it also chooses the client load. ' +
       'System files and databases keep their node count and, except for simulated programs, their timeout.',
     fallback: 'off',
+    scope: 'run',
     campaign: 'varied',
     format: null,
   },
@@ -308,6 +331,7 @@ export const runOptions = describeFallbacks({
     group: 'System',
     valueName: 'MODE',
     description: readsSetting.summary,
+    scope: 'system',
     campaign: 'varied',
     format: null,
   },
@@ -316,6 +340,7 @@ export const runOptions = describeFallbacks({
     values: forwardSetting.values,
     group: 'System',
     description: forwardSetting.summary,
+    scope: 'system',
     campaign: 'varied',
     format: null,
   },
@@ -324,6 +349,7 @@ export const runOptions = describeFallbacks({
     values: transportSetting.values,
     group: 'System',
     description: `${transportSetting.summary} Only in the local and docker worlds. Default: ${defaultTransport}.`,
+    scope: 'system',
     campaign: 'varied',
     format: null,
   },
@@ -334,6 +360,7 @@ export const runOptions = describeFallbacks({
     accepts: 'record',
     description:
       'Change a setting of the system. `dtest list SYSTEM` shows its settings. Repeatable.',
+    scope: 'system',
     campaign: 'none',
     format: formatSetFlag,
   },
@@ -344,6 +371,7 @@ export const runOptions = describeFallbacks({
     valueName: 'LIMIT',
     description:
       "Performance limit, such as 'p99<50ms', 'throughput>500' or 'errors<1%'. If it is missed, dtest exits with code 3. Repeatable.",
+    scope: 'run',
     campaign: 'none',
     format: ({ thresholds }) => thresholds,
   },
@@ -353,6 +381,7 @@ export const runOptions = describeFallbacks({
     valueName: 'EXIT',
     description:
       "A node exit that does not make the run invalid: an exit code (3), a signal (SIGABRT), text in the last log lines ('lost leadership'), or any. Repeatable.",
+    scope: 'promise',
     campaign: 'varied',
     format: ({ expectedExits }) => expectedExits,
   },
@@ -362,6 +391,7 @@ export const runOptions = describeFallbacks({
     valueName: 'REGEX',
     description:
       "A regular expression that makes the run invalid if a line of a node's log matches it, such as 'replica diverged'. Repeatable.",
+    scope: 'promise',
     campaign: 'none',
     format: ({ logViolations }) => logViolations,
   },
@@ -369,6 +399,7 @@ export const runOptions = describeFallbacks({
     kind: 'switch',
     group: 'Execution',
     description: 'Stop at the first violation, also with --time or --ops and in the simulator.',
+    scope: 'run',
     campaign: 'none',
     format: ({ failFast }) => failFast,
   },
@@ -378,6 +409,7 @@ export const runOptions = describeFallbacks({
     group: 'Execution',
     description:
       'Continue after a violation. That is the default in the simulator, and with --time, --ops or --threshold.',
+    scope: 'run',
     campaign: 'none',
     format: (plan, system) => mayStopEarly(plan, system) && plan.stopsEarly !== true,
   },
@@ -387,14 +419,16 @@ export const runOptions = describeFallbacks({
     group: 'Execution',
     description:
       'Random seed for operations and faults. In the simulator, the same seed reproduces the same run. Default: random.',
+    scope: 'run',
     campaign: 'none',
     format: ({ seed }) => seed,
   },
-  store: { ...storeOption, campaign: 'none', format: null },
+  store: { ...storeOption, scope: 'run', campaign: 'none', format: null },
   keep: {
     kind: 'switch',
     group: 'Execution',
     description: 'Leave the cluster running afterwards. `dtest clean` removes it.',
+    scope: 'run',
     campaign: 'none',
     format: null,
   },
@@ -407,3 +441,16 @@ export type RunFlags = Given<typeof runOptions>;
 export type RunChoices = Completed<typeof runOptions>;
 
 export const defaultRunOptions: RunChoices = validateOptions(runOptions, {});
+
+type TestOptionName = {
+  [Name in keyof typeof runOptions]: (typeof runOptions)[Name]['scope'] extends 'run'
+    ? never
+    : Name;
+}[keyof typeof runOptions];
+
+/** The options that say which system is tested and what it promises. They are the same for every command. */
+export const testOptions = Object.fromEntries(
+  Object.entries(runOptions).filter(([, { scope }]) => scope !== 'run'),
+) as Pick<typeof runOptions, TestOptionName>;
+
+export type TestFlags = Given<typeof testOptions>;

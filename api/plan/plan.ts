@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Checker } from '../../core/verdict/checker.ts';
-import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { Mode, Plan } from '../../core/run/run.ts';
 import { defaultElectionMs } from '../../core/simulation/environment.ts';
 import type { Settings } from '../../core/options/settings.ts';
@@ -14,13 +14,14 @@ import {
   randomGoroutines,
   steadyEnvironment,
 } from '../../worlds/simulator/environment.ts';
+import { assertUpdatesHaveKeys } from '../../runner/clients/unused-keys.ts';
 import { findBug } from './bug.ts';
-import { createChecker, planCheckerOptions } from './checker-options.ts';
+import { createChecker } from './checker-options.ts';
 import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from '../durations.ts';
 import { toClientName } from '../../systems/custom/clients/client-call.ts';
-import { UsageError, blameInput } from '../../core/failure.ts';
-import { worldTraits, hasLogs, getNodeKind } from '../../core/cluster/world-traits.ts';
+import { UsageError } from '../../core/failure.ts';
+import { worldTraits, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatibility.ts';
 import { acceptsDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
@@ -28,24 +29,30 @@ import { isAllFaults } from './nemesis-choice.ts';
 import { type RunChoices, mayStopEarly, runOptions } from './options.ts';
 import { defaultTimeMs } from './default-time.ts';
 import { parseGeography } from './geography.ts';
-import { getDistanceDefaults, parseSetting, resolveSettings } from './settings.ts';
-import { type Load, getDefaultLoad } from './swarm-ranges.ts';
+import {
+  type GivenSetting,
+  getDistanceDefaults,
+  parseSetting,
+  resolveSettings,
+} from './settings.ts';
+import { type Load, getDefaultLoad } from './swarm-profiles.ts';
 import { type Swarm, createSwarm } from './swarm.ts';
 import {
   assertSettingsEffective,
   assertValidSettings,
   assertWorldSupported,
 } from '../worlds/compatibility.ts';
+import { planPromises } from './promises.ts';
 import { planAge } from './plan-age.ts';
 import { planHandovers } from './plan-handovers.ts';
 import { isSweepSeed, planSweep } from './plan-sweep.ts';
 import { planDate, planProgram } from './program.ts';
 import type { ProgramProfile } from './program-profile.ts';
-import { listProgramRanges } from './program-ranges.ts';
+import { listProfilesForProgram } from './program-swarm.ts';
 import { planValueSizes } from './value-sizes.ts';
 
 /** The run options after the system and workload have been resolved. */
-type Choices = Omit<RunChoices, 'system'> &
+export type Choices = Omit<RunChoices, 'system'> &
   FaultOptions &
   ProgramProfile & {
     /** The seeds from which coverage-guided selection derived this one, parent first. */
@@ -59,6 +66,7 @@ type Choices = Omit<RunChoices, 'system'> &
 export function createPlan({ workload, system }: Parts, world: WorldName, options: Choices): Plan {
   assertWorkloadSupported(workload, system, options.bug);
   assertWorldSupported(system, world);
+  assertUpdatesHaveKeys(system, world, workload);
   const seed = options.seed ?? randomInt(2 ** 32);
   const mode = parseMode(options, world);
   const swarm = chooseSwarm({ ...options, seed }, { workload, system }, world);
@@ -78,7 +86,6 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       ? worldTraits[world].faultIntervalMs
       : 3 * progressBoundMs({ settings, timeoutMs });
   const nemesisIntervalMs = parseInterval(options) ?? pace?.intervalMs(timeMs) ?? defaultIntervalMs;
-  if (options.expectedExit?.length) assertExitsExcusable(system, world);
   const { faults, ...named } = chooseFaults(options, {
     parts: { workload, system },
     world,
@@ -115,12 +122,8 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...named,
     nemesisIntervalMs: named.nemesisIntervalMs ?? nemesisIntervalMs,
     seed,
-    revision: 4,
-    checksMismatches: system.traits?.mayCompareStaleValues !== true,
     faults,
     thresholds: options.threshold ?? [],
-    ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),
-    ...planLogViolations(system, world, options.logViolation),
     failFast: options.failFast,
     ...(options.invariants === 'off' ? { invariants: 'off' } : {}),
     ...(worldTraits[world].hasVirtualTime
@@ -133,7 +136,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...planValueSizes({ workload, system }, { ...options, seed, texts: pace?.texts }),
     ...planHandovers(unchecked, workload),
     ...(!isFull && mayStopEarly(unchecked, system) && { stopsEarly: true }),
-    ...planCheckerOptions({ workload, system }, { ...options, consistency }, unchecked),
+    ...planPromises({ workload, system }, { ...options, consistency }, unchecked),
   };
   assertFailFastSupported(plan, createChecker(plan, workload));
   return plan;
@@ -172,16 +175,17 @@ function chooseSwarm(
     hints,
     workload: workload.name,
     focus,
-    ownRanges:
-      planned.hasOpaqueNodes &&
-      listProgramRanges(system, {
-        nodes: options.nodes ?? getDefaultNodes(system),
-        electionMs: options.electionMs ?? defaultElectionMs,
-        nemesis: options.nemesis,
-        hasCostlyStarts: options.hasCostlyStarts,
-        hasNoDataFiles: options.hasNoDataFiles,
-        isSweep: isSweepSeed(seed),
-      }),
+    ownProfiles:
+      getNodeKind(planned) === 'program'
+        ? listProfilesForProgram(system, {
+            nodes: options.nodes ?? getDefaultNodes(system),
+            electionMs: options.electionMs ?? defaultElectionMs,
+            nemesis: options.nemesis,
+            hasCostlyStarts: options.hasCostlyStarts,
+            hasNoDataFiles: options.hasNoDataFiles,
+            isSweep: isSweepSeed(seed),
+          })
+        : undefined,
   });
 }
 
@@ -251,9 +255,7 @@ function parseMode({ mode, date }: Choices, world: WorldName): Mode {
     throw new UsageError('--date sets only simulated clocks; leave it out, or use --world sim');
   if (mode !== 'liveness') return 'safety';
   if (worldTraits[world].hasVirtualTime) return mode;
-  throw new UsageError(
-    `--mode liveness needs the virtual time of --world sim, got ${formatWorld(world)}`,
-  );
+  throw new UsageError(`--mode liveness needs the virtual time of --world sim, got ${world}`);
 }
 
 /** Throws if the system lacks an operation that the workload needs. */
@@ -281,13 +283,6 @@ function assertWorkloadSupported(
   );
 }
 
-function assertExitsExcusable({ simulation }: System, world: WorldName): void {
-  if (worldTraits[world].hasRealProcesses || simulation?.canExit !== true) return;
-  throw new UsageError(
-    'expected --expected-exit with real processes; a simulated node may exit only on a disk error, so leave it out',
-  );
-}
-
 function assertFailFastSupported(plan: Plan, checker: Checker): void {
   if (plan.failFast !== true || checker.stream || checker.isIrrevocable) return;
   throw new UsageError(
@@ -305,7 +300,7 @@ function assertNodeCount(
 ): void {
   if (worldTraits[world].hasRealProcesses && nodes > maxRealNodes) {
     throw new UsageError(
-      `expected at most ${maxRealNodes} nodes in --world ${formatWorld(world)}, got --nodes ${nodes}; --world sim can have more`,
+      `expected at most ${maxRealNodes} nodes in --world ${world}, got --nodes ${nodes}; --world sim can have more`,
     );
   }
   if (nodes <= maxNodes) return;
@@ -341,17 +336,26 @@ function chooseTimeout(
   return drawnMs ?? parseDuration(timeout ?? runOptions.timeout.fallback, '--timeout');
 }
 
+/** Lists the settings of `set` and of its shorthands. */
+export function listGivenSettings(
+  system: System,
+  options: Pick<Choices, 'set' | 'bug' | 'reads' | 'forward' | 'transport'>,
+): readonly GivenSetting[] {
+  const given = (options.set ?? []).map(parseSetting);
+  if (options.bug !== undefined) given.push(['bug', findBug(system, options.bug).name]);
+  if (options.reads !== undefined) given.push(['reads', options.reads]);
+  if (options.forward !== undefined) given.push(['forward', options.forward]);
+  if (options.transport !== undefined) given.push(['transport', options.transport]);
+  return given;
+}
+
 /** Returns the system's settings, and the isolation level to check with them. */
 function planSettings(
   system: System,
   options: Choices & Pick<Plan, 'nodes' | 'geography'>,
   swarm: Swarm | null,
 ): { readonly settings: Settings } & Pick<Choices, 'consistency'> {
-  const given = (options.set ?? []).map(parseSetting);
-  if (options.bug !== undefined) given.push(['bug', findBug(system, options.bug).name]);
-  if (options.reads !== undefined) given.push(['reads', options.reads]);
-  if (options.forward !== undefined) given.push(['forward', options.forward]);
-  if (options.transport !== undefined) given.push(['transport', options.transport]);
+  const given = listGivenSettings(system, options);
   const unscaled = swarm?.settings(system.settings, Object.fromEntries(given), options.nodes);
   const drawn = { ...unscaled, ...getDistanceDefaults(system, options) };
   const { consistency } = options;
@@ -361,22 +365,4 @@ function planSettings(
   }
   const settings = resolveSettings(system, given, { ...drawn, ...mode.settings });
   return { settings, consistency: mode.consistency };
-}
-
-function planLogViolations(
-  system: System,
-  world: WorldName,
-  sources: readonly string[] = [],
-): Pick<Plan, 'logViolations'> {
-  if (sources.length > 0 && !hasLogs(planNodes(system, world))) {
-    throw new UsageError(
-      `expected --log-violation only for real or simulated programs that dtest starts, got the system "${system.name}" in --world ${formatWorld(world)}; leave it out`,
-    );
-  }
-  for (const source of sources) {
-    blameInput(`expected a regular expression for --log-violation, got "${source}"`, () => {
-      if (new RegExp(source).test('')) throw new Error('it matches every line');
-    });
-  }
-  return sources.length === 0 ? {} : { logViolations: sources };
 }

@@ -13,8 +13,12 @@ export interface ProgramProfile {
   readonly hasCostlyStarts?: boolean | undefined;
   /** Set if no node had written a data file after the baseline, in which it acknowledged updates. */
   readonly hasNoDataFiles?: true | undefined;
-  /** The sizes of the texts that it has stored and returned as values. Absent if none were tried. */
+  /** The sizes of the texts that it has not refused as values. Absent if none were tried. */
   readonly acceptedSizes?: readonly number[] | undefined;
+  /** The last of those sizes, if the program then returned something else, or ended. */
+  readonly damagedSize?: number | undefined;
+  /** The smallest size that it refused, if any. */
+  readonly refusedSize?: number | undefined;
 }
 
 /** The result of starting a program once. */

@@ -8,6 +8,11 @@ export type FlagValue = string | number | boolean | readonly string[] | undefine
 /** An option of `run`. Its flag, help, campaign option and part of the `reproduce` line derive from this. */
 export type RunOption = Option & {
   /**
+   * `system` says what is tested, and `promise` what counts as correct. Every command that starts nodes
+   * takes both from the configuration file. `run` is the load, the faults and the output of one run.
+   */
+  readonly scope: 'system' | 'promise' | 'run';
+  /**
    * `varied`: a campaign accepts several comma-separated values, and runs each. `none`: a campaign
    * lacks the option, or declares its own.
    */

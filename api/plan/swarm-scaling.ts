@@ -1,6 +1,6 @@
 import type { SimulatedEnvironment, RangeMs } from '../../core/simulation/environment.ts';
 import type { CampaignHints } from '../../core/system/system.ts';
-import type { Load, SwarmRange } from './swarm-ranges.ts';
+import type { Load, SwarmProfile } from './swarm-profiles.ts';
 
 /** The load and timing of a run. */
 export interface Pace {
@@ -15,7 +15,7 @@ export interface Pace {
 
 interface PaceContext {
   readonly hints: CampaignHints;
-  readonly range: SwarmRange;
+  readonly profile: SwarmProfile;
   readonly nodes: number;
   readonly conditions: SimulatedEnvironment;
 }
@@ -40,12 +40,12 @@ const crowdedKey = { clients: 10, ops: 60 };
 
 /** Adapts what a seed has drawn, so that every kind of operation is likely to succeed between the faults. */
 export function fitPace(drawn: Pace, context: PaceContext): Pace {
-  const { hints, range, conditions } = context;
+  const { hints, profile, conditions } = context;
   const roundTripMs = estimateRoundTripMs(conditions);
   const latencyMs = hints.roundTrips * roundTripMs;
   // A closed loop adapts by itself.
   const load = drawn.load.rate === 0 ? drawn.load : fitLoad(drawn.load, latencyMs, context);
-  const isSaturated = range.hasSmallBatches === true && load.rate * roundTripMs > 1000;
+  const isSaturated = profile.hasSmallBatches === true && load.rate * roundTripMs > 1000;
   const queueMs = isSaturated ? 2 * load.concurrency * roundTripMs : 0;
   return {
     load,

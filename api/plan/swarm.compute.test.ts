@@ -14,7 +14,7 @@ const plan = (seed: number, more: PlanChoices = {}) =>
   planBundled({ nemesis: 'all', swarm: 'on', seed, ...more });
 
 const seeds = Array.from({ length: 60 }, (_, seed) => seed);
-/** Enough for several seeds of each range of a wide swarm. */
+/** Enough for several seeds of each profile of a wide swarm. */
 const manySeeds = Array.from({ length: 200 }, (_, seed) => seed);
 
 describe('a swarm', () => {

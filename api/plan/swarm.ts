@@ -8,12 +8,12 @@ import { randomEnvironment } from '../../worlds/simulator/environment.ts';
 import { type Pace, fitPace } from './swarm-scaling.ts';
 import {
   type Load,
-  type SwarmRange,
-  listAddedRanges,
-  listFocusedRanges,
-  listWideRanges,
-  narrowRange,
-} from './swarm-ranges.ts';
+  type SwarmProfile,
+  listAddedProfiles,
+  listFocusedProfiles,
+  listWideProfiles,
+  narrowProfile,
+} from './swarm-profiles.ts';
 
 /**
  * Lets a seed choose the options that the user did not set (Groce et al., "Swarm Testing", ISSTA
@@ -29,7 +29,7 @@ export interface Swarm {
   readonly ops: number;
   readonly opsPerKey?: number;
   readonly timeoutMs: number;
-  readonly texts: SwarmRange['texts'];
+  readonly texts: SwarmProfile['texts'];
   /** Set if the times follow the system's own time scale. */
   readonly timeMs: number | undefined;
   /** Set in a third of the seeds of a wide swarm, if the system has such a mode for the workload. */
@@ -49,21 +49,21 @@ interface SwarmOptions {
   readonly ancestors: readonly number[];
   /**
    * Absent outside the simulator and for custom protocols without `roundTrips`, which
-   * draw from fewer ranges and do not scale their timing.
+   * draw from fewer profiles and do not scale their timing.
    */
   readonly hints?: CampaignHints | undefined;
   /** With hints, each workload of a campaign makes its own choices from a seed. */
   readonly workload: string;
-  /** Replaces the ranges of a wide swarm. */
-  readonly ownRanges?: readonly SwarmRange[] | undefined;
-  /** Present if some seeds use the focused ranges. */
+  /** Replaces the profiles of a wide swarm. */
+  readonly ownProfiles?: readonly SwarmProfile[] | undefined;
+  /** Present if some seeds use the focused profiles. */
   readonly focus?: { readonly maySingleNodeRun: boolean } | undefined;
 }
 
 /**
- * The fraction of seeds that use a focused range. Without them, a campaign would hardly ever fill a
+ * The fraction of seeds that use a focused profile. Without them, a campaign would hardly ever fill a
  * queue, and would interrupt a transfer or a membership change only by chance. The other seeds keep
- * the variety that finds bugs at which no range aims.
+ * the variety that finds bugs at which no profile aims.
  */
 const focusedFraction = 1 / 3;
 
@@ -79,17 +79,17 @@ export function createSwarm(seed: number, options: SwarmOptions): Swarm {
   const streamName = hints === undefined ? 'swarm' : `swarm of ${workload}`;
   const source = (label: string): Rng => rngOf(findDonorSeed(label, seed, ancestors), streamName);
   const stream = (label: string): Rng => source(label).split(label);
-  const ranges = listRanges(findDonorSeed('range', seed, ancestors), options);
+  const profiles = listProfiles(findDonorSeed('range', seed, ancestors), options);
   const isFocused = focus !== undefined && stream('focus').float() < focusedFraction;
-  const range = stream('range').pick(
-    isFocused ? listFocusedRanges(focus.maySingleNodeRun) : ranges,
+  const profile = stream('range').pick(
+    isFocused ? listFocusedProfiles(focus.maySingleNodeRun) : profiles,
   );
-  const size = stream('nodes').pick(range.nodes);
+  const size = stream('nodes').pick(profile.nodes);
   const drawnPace: Pace = {
-    load: range.load(stream('load')),
-    ...(range.opsPerKey && { opsPerKey: stream('ops per key').pick(range.opsPerKey) }),
-    timeoutMs: stream('timeout').pick(range.timeoutsMs),
-    intervalMs: stream('interval').pick(range.intervalsMs),
+    load: profile.load(stream('load')),
+    ...(profile.opsPerKey && { opsPerKey: stream('ops per key').pick(profile.opsPerKey) }),
+    timeoutMs: stream('timeout').pick(profile.timeoutsMs),
+    intervalMs: stream('interval').pick(profile.intervalsMs),
   };
   const {
     intervalMs,
@@ -97,14 +97,14 @@ export function createSwarm(seed: number, options: SwarmOptions): Swarm {
     ...pace
   } = hints === undefined
     ? drawnPace
-    : fitPace(drawnPace, { hints, range, nodes: size, conditions: randomEnvironment(seed) });
+    : fitPace(drawnPace, { hints, profile, nodes: size, conditions: randomEnvironment(seed) });
   return {
     isWide,
     nodes: size,
     ...pace,
-    ops: range.ops ?? 0,
-    timeMs: range.timeMs,
-    texts: range.texts,
+    ops: profile.ops ?? 0,
+    timeMs: profile.timeMs,
+    texts: profile.texts,
     weakerMode:
       isWide && stream('mode').float() < 1 / 3 ? hints?.weakerModes?.[workload] : undefined,
     intervalMs: (timeMs) => Math.max(100, Math.min(intervalMs, Math.round(timeMs / 4))),
@@ -113,11 +113,12 @@ export function createSwarm(seed: number, options: SwarmOptions): Swarm {
         const { name, swarm, wideSwarm = swarm, wideSwarmAmong, extremes = [] } = spec;
         const own = stream(`setting ${name}`);
         // Without membership faults, spare machines would only make the cluster smaller.
-        const among = range.fewFaults === undefined ? wideSwarmAmong?.(nodeIds(nodes)) : undefined;
+        const among =
+          profile.fewFaults === undefined ? wideSwarmAmong?.(nodeIds(nodes)) : undefined;
         const values = isWide ? (among ?? wideSwarm) : swarm;
         const isExtreme = isFocused && extremes.length > 0 && own.float() < 0.5;
         if ((values.length === 0 && !isExtreme) || name in given) return [];
-        const value = isExtreme ? own.pick(extremes) : range.setting(values, own, name);
+        const value = isExtreme ? own.pick(extremes) : profile.setting(values, own, name);
         if (isSlow && Number(value) < Number(spec.default)) return [];
         return value === undefined ? [] : [[name, value]];
       });
@@ -127,25 +128,27 @@ export function createSwarm(seed: number, options: SwarmOptions): Swarm {
       const redundancy = stream('redundancy').pick(hints.minimalRedundancy);
       // The settings of such a combination depend on each other.
       const isMinimal =
-        range.hasMinimalRedundancy === true &&
+        profile.hasMinimalRedundancy === true &&
         nodes >= 3 &&
         Object.keys(redundancy).every((each) => !(each in given));
       return {
         ...common,
         ...(isMinimal ? redundancy : {}),
-        ...(range.changesMembers === true ? chooseReconfiguration(nodes, stream('snapshots')) : {}),
+        ...(profile.changesMembers === true
+          ? chooseReconfiguration(nodes, stream('snapshots'))
+          : {}),
         [clientStallSetting.name]: stream('stalls').pick(stallsMs),
       };
     },
     faults(kinds) {
       const rng = source('kinds');
-      const few = pickRangeFaults(range, kinds, rng);
+      const few = pickProfileFaults(profile, kinds, rng);
       if (few.length > 0) return few;
       const isOn = ({ nemesis }: NemesisChoice): boolean =>
-        range.changesMembers === true
+        profile.changesMembers === true
           ? nemesis.name === 'membership' || rng.float() < 0.2
           : rng.float() < 0.5;
-      const some = atLeastOne(omitFaults(range, kinds), isOn, rng.split('kinds'));
+      const some = atLeastOne(omitFaults(profile, kinds), isOn, rng.split('kinds'));
       return some.map(({ nemesis, variants }) => {
         const own = stream(nemesis.name);
         return { nemesis, variants: atLeastOne(variants, () => own.float() < 0.7, own) };
@@ -154,13 +157,13 @@ export function createSwarm(seed: number, options: SwarmOptions): Swarm {
   };
 }
 
-function listRanges(
+function listProfiles(
   seed: number,
-  { isWide, ownRanges, defaultNodes, hints }: SwarmOptions,
-): readonly SwarmRange[] {
-  if (!isWide) return [narrowRange];
-  const added = hints === undefined ? [] : listAddedRanges(defaultNodes);
-  return ownRanges ?? [...listWideRanges(seed, defaultNodes), ...added];
+  { isWide, ownProfiles, defaultNodes, hints }: SwarmOptions,
+): readonly SwarmProfile[] {
+  if (!isWide) return [narrowProfile];
+  const added = hints === undefined ? [] : listAddedProfiles(defaultNodes);
+  return ownProfiles ?? [...listWideProfiles(seed, defaultNodes), ...added];
 }
 
 /**
@@ -191,11 +194,11 @@ function findDonorSeed(
 }
 
 /**
- * Chooses the range's faults. Unfocused ranges exclude membership changes, because they may not heal
- * while other faults are active. A focused range chooses none if the system lacks its first fault.
+ * Chooses the profile's faults. Unfocused profiles exclude membership changes, because they may not heal
+ * while other faults are active. A focused profile chooses none if the system lacks its first fault.
  */
-function pickRangeFaults(
-  { fewFaults = [], isFocused = false, onlyFault }: SwarmRange,
+function pickProfileFaults(
+  { fewFaults = [], isFocused = false, onlyFault }: SwarmProfile,
   kinds: readonly NemesisChoice[],
   rng: Rng,
 ): NemesisChoice[] {
@@ -223,7 +226,7 @@ function pickRangeFaults(
 }
 
 function omitFaults(
-  { omits }: SwarmRange,
+  { omits }: SwarmProfile,
   kinds: readonly NemesisChoice[],
 ): readonly NemesisChoice[] {
   if (omits === undefined) return kinds;

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { describeOpen } from '../../core/verdict/obligations.ts';
 import { getBundledParts } from '../registry/parts.ts';
 import { planCommand } from '../testing/plans.ts';
 import { listUnsupported } from './unsupported.ts';
@@ -10,5 +11,5 @@ it.each([
 ])('a run with the faults %s names power loss as not tried: %s', (faults, expected) => {
   const plan = planCommand(`register --world sim --nemesis ${faults}`);
   const untried = listUnsupported(plan, getBundledParts('register', 'raft'), {});
-  expect(untried.join().includes('--nemesis power')).toBe(expected);
+  expect(describeOpen(untried).join().includes('--nemesis power')).toBe(expected);
 });

@@ -27,7 +27,7 @@ it('lets seeds choose between numbers and several limits of the accepted sizes',
 it.each([
   ['some sizes', ['0,16', '0,16,300', '0,16,300,5000']],
   ['all sizes', ['0,16,300,5000']],
-] as const)('gives texts to every seed of a range that asks for %s', (texts, expected) => {
+] as const)('gives texts to every seed of a profile that asks for %s', (texts, expected) => {
   const choices = { swarm: 'wide', acceptedSizes: [0, 16, 300, 5000], texts };
   const drawn = Array.from({ length: 40 }, (_, seed) =>
     planValueSizes(createParts('rw'), { ...choices, seed }).valueSizes?.join(),
@@ -42,7 +42,8 @@ it('uses measured sizes only in a swarm, so that the command of a seed without t
 it.each([
   ['rw', '1k', /numbers of bytes up to/],
   ['rw', '2000000', /numbers of bytes up to/],
-  ['set', '16', /one of the workloads register/],
+  ['counter', '16', /one of the workloads register/],
+  ['set', '0', /size 0 only/],
 ])('rejects --value-sizes for %s with %s', (workload, size, message) => {
   expect(() => planValueSizes(createParts(workload), { seed: 1, valueSizes: [size] })).toThrow(
     message,

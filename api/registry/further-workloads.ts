@@ -1,82 +1,52 @@
-// Decides which workloads may test the operations that a system's first workload leaves unused. The user
-// did not ask for them, so each must check only what the system has declared, or what its other guarantees imply.
+// Decides which workloads test the operations that a system's first workload leaves unused.
 import type { OpName } from '../../core/history/event.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
-import { toClientName } from '../../systems/custom/clients/client-call.ts';
 import { getSourceOperation } from '../../systems/ordered-maps.ts';
 import { listSupportedWorkloads } from './parts.ts';
 
-/** A store whose registers are linearizable promises the same of these objects. */
-const impliedWorkloads = ['append', 'set', 'counter', 'unique-ids', 'kv-scan', 'kv-txn'];
+/** Of the workloads for the same operations, these check the most. The others follow in the order of the registry. */
+const preferred = [
+  'append',
+  'set',
+  'counter',
+  'unique-ids',
+  'kv-scan',
+  'kv-txn',
+  'txn-rw-register',
+  'txn-list-append',
+];
 /** `txn` may work on registers, on lists or on both, so each is tried. */
 const transactionWorkloads = ['txn-rw-register', 'txn-list-append'];
-/** Correct services differ in what they promise of these, for example after a restart. */
-const declaredWorkloads = ['queue', 'lock', 'lease'];
-/** No store with transactions promises less. */
-const weakestIsolation = 'read-committed';
 
 /** A workload for operations that the first one leaves unused. */
 export interface FurtherWorkload {
   readonly workload: Workload;
-  /** The arguments of `dtest run` that state its guarantee. */
-  readonly words: readonly string[];
-  /** Whether it is wanted even if other workloads use all of its operations. */
-  readonly isDistinct: boolean;
-  /** Why it must not run unasked. */
-  readonly objection?: string | undefined;
-  /** What its guarantee leaves out, for "not tried". */
-  readonly limit?: string;
+  /** Whether the user has defined it, and so wants it tested whatever its operations are. */
+  readonly isCustom: boolean;
+  /** Whether it is worth trying even if other workloads use all of its operations. */
+  readonly isAlternative: boolean;
 }
 
-type FirstPlan = Pick<Plan, 'workload' | 'settings' | 'checkerOptions'>;
-
-/** Lists the workloads that a system supports besides that of a plan, the most general first. */
-export function listFurtherWorkloads(system: System, first: FirstPlan): readonly FurtherWorkload[] {
-  const supported = listSupportedWorkloads(system).filter(({ name }) => name !== first.workload);
+/** Lists the workloads that a system supports besides the first, the most general first. */
+export function listFurtherWorkloads(system: System, first: string): readonly FurtherWorkload[] {
+  const supported = listSupportedWorkloads(system).filter(({ name }) => name !== first);
   const custom = system.extensions?.workloads?.map(({ name }) => name) ?? [];
-  const select = (names: readonly string[]): Workload[] =>
-    names.flatMap((wanted) => supported.filter(({ name }) => name === wanted));
   // In a system with workloads of its own, even `read` may mean anything.
-  if (custom.length > 0)
-    return select(custom).map((workload) => ({ workload, words: [], isDistinct: true }));
-  return select([...impliedWorkloads, ...transactionWorkloads, ...declaredWorkloads]).map(
-    (workload) => judgeWorkload(workload, system, first),
-  );
+  const names = custom.length > 0 ? custom : [...preferred, ...supported.map(({ name }) => name)];
+  return [...new Set(names)]
+    .flatMap((wanted) => supported.filter(({ name }) => name === wanted))
+    .map((workload) => ({
+      workload,
+      isCustom: custom.length > 0,
+      isAlternative: transactionWorkloads.includes(workload.name),
+    }));
 }
 
-function judgeWorkload(workload: Workload, system: System, first: FirstPlan): FurtherWorkload {
-  const { name } = workload;
-  const { settings } = first;
-  // These two options may be stated for all workloads, and say nothing about this one's guarantee.
-  const {
-    scans: _scans,
-    settle: _settle,
-    ...declared
-  } = system.traits?.checkerOptions?.({ workload: name, settings }) ?? {};
-  const isTransactional = transactionWorkloads.includes(name);
-  const isDeclared = isTransactional
-    ? (declared.consistency ?? settings.consistency) !== undefined
-    : Object.values(declared).some((value) => value !== undefined);
-  const common = { workload, words: [], isDistinct: isTransactional };
-  // A declaration for all workloads may be one that only registers have.
-  if (declared.staleReads === 'regular' || declared.staleReads === 'cache')
-    return {
-      ...common,
-      objection: `\`staleReads: '${declared.staleReads}'\` covers only registers`,
-    };
-  if (isDeclared) return common;
-  if (declaredWorkloads.includes(name))
-    return { ...common, objection: '`checkerOptions` declares no guarantee for it' };
-  if ((first.checkerOptions?.staleReads ?? 'convict') !== 'convict')
-    return { ...common, objection: 'reads may be stale, and `checkerOptions` does not cover it' };
-  if (!isTransactional || transactionWorkloads.includes(first.workload)) return common;
-  return {
-    ...common,
-    words: ['--consistency', weakestIsolation],
-    limit: `isolation above ${weakestIsolation} (declare \`consistency\` in \`checkerOptions\`)`,
-  };
+/** Whether a user has written the system's client, as opposed to an adapter or a protocol's own. */
+export function hasUsersClient({ systemFile }: Plan, { launch }: System): boolean {
+  return systemFile !== undefined && launch.isUserProgram === true;
 }
 
 /** Lists the operations of a client that none of these workloads sends. */
@@ -87,9 +57,4 @@ export function listUnusedOperations(
   const used = workloads.flatMap(({ operations }) => operations.map(getSourceOperation));
   // A system that was adapted to a workload also has the operations that dtest derives.
   return driver.operations.filter((op) => !used.includes(getSourceOperation(op)));
-}
-
-/** Formats operations by their names in a system file. */
-export function formatOperations(operations: readonly OpName[]): string {
-  return operations.map(toClientName).join(', ');
 }

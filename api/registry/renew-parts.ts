@@ -1,5 +1,6 @@
 import type { Plan } from '../../core/run/run.ts';
 import { type Parts, resolveParts } from './parts.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 /**
  * Gives one run of a simulated program its own instance of the system file. A variable of that file, such
@@ -10,7 +11,7 @@ import { type Parts, resolveParts } from './parts.ts';
  */
 export async function renewParts(plan: Plan, parts: Parts): Promise<Parts> {
   const { file, launch } = parts.system;
-  if (plan.hasOpaqueNodes !== true || file === undefined) return parts;
+  if (getNodeKind(plan) !== 'program' || file === undefined) return parts;
   const [{ loadSystem }, { reimportFile }] = await Promise.all([
     import('../../systems/custom/load.ts'),
     import('../../systems/custom/import-file.ts'),

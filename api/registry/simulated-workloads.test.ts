@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { smallRunArgs } from '../../campaign/testing/small-plan.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { planCommand } from '../testing/plans.ts';
 
 async function resultsOf(workload: string, commandLine: string, seed: number) {

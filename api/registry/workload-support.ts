@@ -3,11 +3,16 @@ import type { System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { withDerivedOperations } from '../../systems/bundled/derived.ts';
 import { withLeaderOperation } from '../../systems/custom/leader-operation.ts';
-import { withPrefixedLogs } from '../../systems/custom/log-keys.ts';
+import { withUnusedLogs } from '../../systems/custom/log-keys.ts';
 import { lockOperations } from '../../systems/locks/lock-client.ts';
 import { withPlainLocks } from '../../systems/locks/with-locks.ts';
 import { withOrderedMaps } from '../../systems/ordered-maps.ts';
+import { withTransactionKeys } from '../../systems/transaction-keys.ts';
+import { bank } from '../../workloads/bank.ts';
+import { longFork } from '../../workloads/long-fork.ts';
 import { kvScan, kvTxn } from '../../workloads/ordered-maps.ts';
+import { txnListAppend, txnRwRegister } from '../../workloads/transactions.ts';
+import { writeSkew } from '../../workloads/write-skew.ts';
 
 /**
  * Whether a system supports all operations of a workload, directly or through operations that dtest
@@ -49,6 +54,11 @@ export function acceptsDialect(system: System, workload: Workload): boolean {
   );
 }
 
+/** The workloads whose operations name their keys in their values. */
+const transactional = [bank, longFork, txnListAppend, txnRwRegister, writeSkew].map(
+  ({ name }) => name,
+);
+
 const derivedLockOperations: readonly string[] = lockOperations;
 
 /**
@@ -56,8 +66,10 @@ const derivedLockOperations: readonly string[] = lockOperations;
  * Locks are added only if needed, so that nothing else wraps a custom client.
  */
 export function adaptToWorkload({ name, operations }: Workload, system: System): System {
-  if (name === 'kafka' && system.existing !== undefined) return withPrefixedLogs(system);
+  if (name === 'kafka' && system.traits?.mayHoldOldKeys === true) return withUnusedLogs(system);
   if (name === kvScan.name || name === kvTxn.name) return withOrderedMaps(system);
+  if (transactional.includes(name))
+    return withTransactionKeys(withDerivedOperations(system, operations));
   const { reportsLeader = false, operations: offered } = system.driver;
   if (reportsLeader && operations.includes('leader') && !offered.includes('leader')) {
     return withLeaderOperation(system);

@@ -7,7 +7,8 @@ import {
   mayBeTarget,
   summarizeAttempt,
 } from '../../diagnosis/bugs/attempts.ts';
-import { type Bug, formatIdentity } from '../../diagnosis/bugs/identity.ts';
+import type { Bug } from '../../core/verdict/bug.ts';
+import { formatIdentity } from '../../diagnosis/bugs/identity.ts';
 import { explainUndecided, isCertain, isKnown } from '../../diagnosis/bugs/matching.ts';
 import { type RunBug, listBugs, listBugsAndDoubts } from '../../diagnosis/bugs/run-bugs.ts';
 import { formatBugAddress } from '../../reports/replay-command.ts';

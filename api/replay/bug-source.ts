@@ -1,4 +1,3 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import { UsageError } from '../../core/failure.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { readBugFile } from '../bugs/bug-file.ts';
@@ -35,7 +34,7 @@ export async function openBug(
   }
   const system = await findSystem(options.system ?? admitBugSystem(file));
   const savedWorld = getPlanWorld(file.plan);
-  if (savedWorld === 'there' && options.system === undefined) {
+  if (savedWorld === 'existing' && options.system === undefined) {
     throw new UsageError(
       'expected --system FILE, because this bug would write to an existing cluster and inject faults many times; name its file as for dtest run',
     );
@@ -43,7 +42,7 @@ export async function openBug(
   const { world } = await chooseWorld(options.world ?? savedWorld, system, options);
   const flags = {
     ...withSettings(file.plan.flags, options.set ?? []),
-    world: formatWorld(world.name),
+    world: world.name,
   };
   const parts = resolveParts(file.plan.workload, system);
   const planner = await createSeedPlanner(flags, parts, progress);

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { splitLines } from '../../histories/formats/lines.ts';
 import { textChunks } from '../../results/lines.ts';
 import { historyFile } from '../../results/run-directory.ts';
+import { testRecordPattern } from '../../results/test-record.ts';
 
 export interface HistoryComparison {
   readonly isSame: boolean;
@@ -35,9 +36,11 @@ function withoutReason(line: string): string {
   return JSON.stringify(event);
 }
 
-function readHistoryLines(directory: string): ReturnType<typeof splitLines> {
+/** The record of the test is left out, since a history may lack it, and an edit may change only it. */
+function* readHistoryLines(directory: string): ReturnType<typeof splitLines> {
   const path = join(directory, historyFile);
-  return splitLines(textChunks(path), path);
+  for (const line of splitLines(textChunks(path), path))
+    if (line.number > 1 || !testRecordPattern.test(line.text)) yield line;
 }
 
 function describeDifference(line: number): HistoryComparison {

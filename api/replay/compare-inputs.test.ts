@@ -23,7 +23,7 @@ it.each([
   expect(listInputDifferences(saved, { ...saved, ...change })).toEqual(differences);
 });
 
-it('a fact that an older run lacks is no difference', () => {
+it('a fact that was not recorded is no difference', () => {
   expect(listInputDifferences({ programFiles: saved.programFiles }, saved)).toEqual([]);
   expect(describeCommits({}, { commit: 'abc' })).toEqual([]);
   expect(describeCommits({ commit: 'abc' }, { commit: 'def' }).join()).toMatch(/abc.*def/);

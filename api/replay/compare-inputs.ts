@@ -71,7 +71,7 @@ function nameInput(name: string): string {
 
 type Differences = Readonly<Record<'changed' | 'added' | 'removed', readonly string[]>>;
 
-/** An older run lacks some of these facts, which is no difference. */
+/** A fact that was not recorded is no difference. */
 function compareHashes(before: unknown, now: unknown): Differences {
   if (!isObject(before) || !isObject(now)) return { changed: [], added: [], removed: [] };
   const names = Object.keys(now);

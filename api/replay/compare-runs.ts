@@ -27,7 +27,7 @@ export function compareWithSaved(
   if (isSame) return { isSame, notes: [note] };
   const { facts } = saved.test;
   const inputs = listInputDifferences(facts, first.facts);
-  const version = typeof facts.dtest === 'string' ? `dtest ${facts.dtest}` : 'an earlier dtest';
+  const version = typeof facts.dtest === 'string' ? `dtest ${facts.dtest}` : 'another dtest';
   const isSameVersion = facts.dtest === readPackageJson().version;
   const hasOwnChange = hasFileChanged === true || inputs.length > 0;
   const guess = isSameVersion

@@ -35,6 +35,8 @@ export interface ReplayFacts {
   readonly divergedFrom: string | undefined;
   /** Present if the saved failure did not recur, and other runs had to show that it is gone. */
   readonly confirmation?: Confirmation | undefined;
+  /** Present if one of those runs could not finish. */
+  readonly whyAborted?: string | undefined;
 }
 
 /** The runs' own conditions include that each followed its schedule. */
@@ -67,10 +69,10 @@ export const replayConditions: readonly Condition<ReplayFacts>[] = [
         ],
   ),
   everyRunIsValid,
-  requireEvidence('other-seeds-passed', ({ confirmation }) =>
+  requireEvidence('other-seeds-passed', ({ confirmation, whyAborted }) =>
     confirmation === undefined || isConfirmed(confirmation)
       ? []
-      : [describeConfirmation(confirmation)],
+      : [whyAborted ?? describeConfirmation(confirmation)],
   ),
   requireEvidence('every-operation-was-sent', ({ repetitions }) => {
     const unsent = Math.max(0, ...repetitions.map((each) => each.unsent));

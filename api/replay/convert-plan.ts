@@ -1,4 +1,4 @@
-import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { Plan, PlannedFault } from '../../core/run/run.ts';
 import { defaultOf } from '../../core/options/settings.ts';
 import { isAvailableIn } from '../../core/faults/nemesis.ts';
@@ -109,7 +109,7 @@ export function removeUnsupportedFaults(repetition: Repetition, system: System):
   const { hasRealProcesses, startsNodes } = worldTraits[plan.world];
   const mayRestart = hasRealProcesses && startsNodes && system.traits?.fullRestart !== false;
   if (fullRestart !== true || mayRestart) return { ...repetition, plan: kept, losses };
-  const why = `${system.name} has no final restart in ${formatWorld(plan.world)}`;
+  const why = `${system.name} has no final restart in ${plan.world}`;
   if (repetition.hasRestarted === true) losses.push({ fault: 'kill:all', why });
   return { plan: withoutRestart, losses };
 }
@@ -126,7 +126,7 @@ function whyImpossible({ kind, variant }: PlannedFault, plan: Plan, system: Syst
   const { world, nodes, upgrade } = plan;
   const nemesis = getNemeses(system)[kind];
   if (!nemesis || (kind === 'upgrade' && !upgrade)) return `it is not defined for ${system.name}`;
-  if (!isAvailableIn(world, nemesis, variant)) return `${formatWorld(world)} cannot inject it`;
+  if (!isAvailableIn(world, nemesis, variant)) return `${world} cannot inject it`;
   const notSimulated =
     world === 'sim' ? whySimulatedFaultUnsupported(system, `${kind}:${variant}`) : null;
   return notSimulated ?? whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes);

@@ -3,7 +3,7 @@ import type { Results } from '../../core/run/run.ts';
 import type { Cause } from '../../core/verdict/cause.ts';
 import { showsBug } from '../../diagnosis/bugs/matching.ts';
 import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from '../run/run.ts';
 
 it('an earlier replay counts whichever fault its violation was linked to', async () => {

@@ -5,16 +5,17 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { UsageError } from '../../core/failure.ts';
 import { nodeIds } from '../../core/cluster/node-id.ts';
-import { hasHost } from '../../core/host/handover.ts';
+import { hasHost } from '../../core/host/host-exchange.ts';
 import { procPath } from '../../core/host/platform.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import type { DebuggedMachine, Debugger, Trace } from '../../worlds/simulator/trace.ts';
 import { RunClock } from '../explain/run-clock.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { assertValuesTrusted, queueOrigin } from '../saved-data/trust.ts';
 import type { ReplayChoices } from './options.ts';
 import { openSaved } from './saved-source.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 interface Moment {
   readonly node: string;
@@ -33,7 +34,7 @@ export async function debugRun(
     onNote,
   });
   const { seeded: plan, parts, saved, notes } = source;
-  if (plan?.hasOpaqueNodes !== true) {
+  if (plan === undefined || getNodeKind(plan) !== 'program') {
     throw new UsageError(
       `expected a run of a program in the simulator for --debug, got ${source.plan.system} in ${source.plan.world}; read the run's timeline.log instead`,
     );

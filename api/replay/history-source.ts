@@ -1,6 +1,8 @@
 import { isFaultEvent } from '../../core/history/event.ts';
 import { UsageError } from '../../core/failure.ts';
 import { nodeIds } from '../../core/cluster/node-id.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { SavedRun } from '../run/open-run.ts';
 import { getDefaultNodes } from '../../core/system/system.ts';
 import { openSource } from '../../histories/check/history-source.ts';
 import { ensureOrdered } from '../../histories/check/in-order.ts';
@@ -21,11 +23,15 @@ import type { ReplayChoices } from './options.ts';
 import type { ReplaySource } from './saved-source.ts';
 import { applySchedule } from './schedule-file.ts';
 
-/** Plans a run that sends the operations of a history file and injects its faults. */
+/**
+ * Plans a run that sends the operations of a history file and injects its faults. If the file names
+ * its test, that gives the workload, the guarantee and the sizes of values.
+ */
 export async function openFile(
   path: string,
   options: ReplayChoices,
   chooser?: WorldChooser,
+  copy?: SavedRun,
 ): Promise<ReplaySource> {
   if (options.system === undefined) {
     throw new UsageError(`expected --system with the history ${path}, such as --system raft`);
@@ -36,7 +42,8 @@ export async function openFile(
   const calls = events.flatMap((event) => (isFaultEvent(event) ? [] : event));
   const endNs = calls.findLast(({ phase }) => phase === 'invoke')?.timeNs;
   if (endNs === undefined) throw new UsageError(`expected operations in ${path}, found none`);
-  const { workload, translate } = translateOperations(calls, system, options.workload, notes);
+  const named = options.workload ?? copy?.test.plan.workload;
+  const { workload, translate } = translateOperations(calls, system, named, notes);
 
   const contacted = [...new Set(calls.flatMap(({ node }) => node ?? []))];
   const recorded = readHistoryFaults(options.nemesis === 'none' ? [] : events, contacted, endNs);
@@ -70,12 +77,22 @@ export async function openFile(
   const { plan: base, parts } = await createRunRequest(runFlags, chooser);
   const faults = [...base.faults, ...own].sort((a, b) => a.atMs - b.atMs);
   const nemesis = [...new Set([...base.nemesis, ...own.map(({ kind }) => kind)])];
-  const plan = { ...base, rate: 0, operations, faults, nemesis };
+  const plan = { ...keepRecordedTest(base, copy?.test.plan), rate: 0, operations, faults, nemesis };
   const repetition =
     options.nemesisFile === undefined
       ? removeUnsupportedFaults({ plan, losses }, system)
       : await applySchedule(plan, options.nemesisFile, parts);
   return { ...repetition, parts, notes, sent: operations.length };
+}
+
+function keepRecordedTest(plan: Plan, recorded: Plan | undefined): Plan {
+  if (recorded?.workload !== plan.workload) return plan;
+  const { valueSizes, checkerOptions } = recorded;
+  return {
+    ...plan,
+    ...(valueSizes && { valueSizes: valueSizes.map(Number) }),
+    ...(checkerOptions && { checkerOptions: { ...checkerOptions, ...plan.checkerOptions } }),
+  };
 }
 
 async function readEvents(path: string, options: ReplayChoices, notes: string[]) {

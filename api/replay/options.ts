@@ -42,14 +42,13 @@ export const replayOptions = {
     group: 'Execution',
     valueName: 'N|DURATION',
     accepts: 'number',
-    description: `Maximum number of further runs, or a time limit such as 10m, for confirming a fix. Default: ${defaultBudgets.replay.simulated} in the simulator. On a real cluster it is ${defaultBudgets.replay.real} for a bug file, and a saved run gets no further runs.`,
+    description: `Maximum number of further runs, or a time limit such as 10m, for confirming a fix. Default: ${defaultBudgets.replay.simulated} in the simulator. On a real cluster it is ${defaultBudgets.replay.real}, or none if the rate of the failure was never measured.`,
   },
   world: {
     kind: 'text',
     char: 'w',
     group: 'System',
     valueName: 'WORLD',
-    valueAliases: { existing: 'there' },
     description:
       'World to replay in. Default: that of the saved run, or local if that is Docker and it fails.',
   },
@@ -84,10 +83,16 @@ export const replayOptions = {
 
 export type ReplayChoices = Completed<typeof replayOptions>;
 
+/** Returns the name of a given option that plans a new test for the operations of a history file. */
+export function findHistoryOption(given: Readonly<Record<string, unknown>>): string | undefined {
+  const isGiven = ([name, option]: readonly [string, Option]): boolean =>
+    given[name] !== ('default' in option ? option.default : undefined);
+  return Object.entries<Option>(historyOptions).find(isGiven)?.[0];
+}
+
 /** Throws `UsageError` for an option that would have no effect on a saved result. */
 export function rejectHistoryOptions(given: Readonly<Record<string, unknown>>): void {
-  for (const [name, option] of Object.entries<Option>(historyOptions)) {
-    if (given[name] === ('default' in option ? option.default : undefined)) continue;
-    throw new UsageError(`expected --${toFlagName(name)} only with a history file; leave it out`);
-  }
+  const name = findHistoryOption(given);
+  if (name === undefined) return;
+  throw new UsageError(`expected --${toFlagName(name)} only with a history file; leave it out`);
 }

@@ -44,11 +44,8 @@ export interface RateContext {
 /** Far from the seeds that found the bug, and from those that measured it. */
 const firstNewSeed = 3_000_000_000;
 
-/**
- * Returns the first rate that was measured, in a fixed order, because the best of several would overstate
- * it. On a real cluster there is none unless a rate was measured.
- */
-export async function chooseRecordedRate(context: RateContext): Promise<RecordedRate | undefined> {
+/** Returns the first rate that was measured, in a fixed order, because the best of several would overstate it. */
+export async function chooseRecordedRate(context: RateContext): Promise<RecordedRate> {
   const { source, followed, replays } = context;
   const { file, coveringFile, campaignRate } = followed;
   if (file !== undefined) {
@@ -61,7 +58,7 @@ export async function chooseRecordedRate(context: RateContext): Promise<Recorded
   if (isUsable(coveringFile?.plan)) return fromPlan(coveringFile.plan, 'bug-file', context);
   if (replays !== undefined && replays.failures > 0) return fromReplays(replays, context);
   if (isUsable(campaignRate)) return fromPlan(campaignRate, 'campaign', context);
-  return isSimulated(source) ? await fromSavedRun(context) : undefined;
+  return isSimulated(source) ? await fromSavedRun(context) : fromRealRun(context);
 }
 
 /** Plans one repetition. Other seeds for the simulated network, disks and clocks show how much a failure depends on timing. */
@@ -128,6 +125,12 @@ async function fromSavedRun(context: RateContext): Promise<RecordedRate> {
     before: campaign === undefined ? { ...all, source: 'run' } : undefined,
     needed: countPassesToConfirm(all),
   };
+}
+
+/** Earlier replays that passed may have run the fix already, so only the saved run counts. */
+function fromRealRun(context: RateContext): RecordedRate {
+  const before = { failures: 1, times: 1, isSelected: true, source: 'run' } as const;
+  return { ...continueRepetitions(context), before, needed: countPassesToConfirm(before) };
 }
 
 type Runs = Pick<RecordedRate, 'countsRepetitions' | 'preparePlans'>;

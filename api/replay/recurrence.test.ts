@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { writeJson } from '../../results/run-directory.ts';
-import type { SavedTest } from '../run/saved-run.ts';
 import { findRecurrence } from './recurrence.ts';
+import type { SavedTest } from '../readers/read-test.ts';
 
 const store = createSuiteDirectory();
-const plan = { world: 'local', seed: 1 };
+const plan = { system: 'raft', workload: 'register', world: 'local', seed: 1 };
 const verdicts: Record<string, string> = { F: 'invalid', p: 'valid', '?': 'unknown' };
 
 it.each([
@@ -22,8 +22,8 @@ it.each([
     for (const [turn, letter] of runs.split(' ').entries()) {
       const path = join(store, name, `${command}-${turn}`);
       const facts = { unchangedFrom: 'noon', replayStartedAt: command };
-      await writeJson(join(path, 'test.json'), { plan, facts });
-      await writeJson(join(path, 'results.json'), { valid: verdicts[letter] });
+      await writeJson(join(path, 'test.json'), { schema: 2, command: '', plan, facts });
+      await writeJson(join(path, 'results.json'), { schema: 2, valid: verdicts[letter] });
     }
   }
   const saved = { name, startedAt: 'noon', plan, facts: { recurrence } } as unknown as SavedTest;

@@ -1,8 +1,8 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { plural } from '../../reports/format.ts';
 import { writeRates } from '../bugs/campaign-rates.ts';
 import { watchLogLines } from '../bugs/project-bugs.ts';
+import { listReplayObligations } from '../plan/obligations.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { type RunResult, cleanAndRun } from '../run/run-result.ts';
 import { assertSettingsEffective, assertValidSettings } from '../worlds/compatibility.ts';
@@ -38,6 +38,7 @@ export function createRepeater(
   const isUnchanged = !isChanged && !hasFileChanged && series.losses.length === 0;
   const common = {
     replayOf: path,
+    ...(saved && { originalStartedAt: saved.test.startedAt }),
     replayStartedAt: new Date().toISOString(),
     // The story of a run with several bugs begins with this one.
     ...(series.followed && { followedBug: { ...series.followed.bug.identity } }),
@@ -64,7 +65,8 @@ export function createRepeater(
         ...(searchedRuns !== undefined && { searchedRuns }),
         ...(isSample && { unchangedFrom: saved.test.startedAt }),
       };
-      const request = { plan, parts, world, store, keep: false, facts };
+      const asked = listReplayObligations(system, plan, saved?.results ?? undefined);
+      const request = { plan, parts, world, store, keep: false, facts, asked };
       const run = await cleanAndRun({ ...request, ...(isSample && { earlier }) }, progress);
       runs.push(run);
       // The repetition is now `latest`, and a replay of it must know how rare its failure is.
@@ -83,5 +85,5 @@ export function completePlan(plan: Plan, { parts: { system }, followed }: Replay
 function describePlan({ operations, faults, seed, world }: Plan): string {
   const amount =
     operations === undefined ? 'original workload' : plural(operations.length, 'operation');
-  return `${formatWorld(world)} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;
+  return `${world} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;
 }

@@ -32,8 +32,9 @@ import {
 import { type FixCheck, confirmFix } from './confirm-fix.ts';
 import { type Confirmation, describeConfirmation, isConfirmed } from '../bugs/confirmation.ts';
 import { isForeignHistory } from '../../results/kinds.ts';
+import { openCopiedHistory } from './copied-history.ts';
 import { openFile } from './history-source.ts';
-import { type ReplayChoices, replayOptions } from './options.ts';
+import { type ReplayChoices, findHistoryOption, replayOptions } from './options.ts';
 import { findRecurrence } from './recurrence.ts';
 import { type Series, createRepeater } from './repeater.ts';
 import { countMainOperations } from './repetition.ts';
@@ -125,7 +126,8 @@ async function replayInWorld(
     losses,
     schedulePath,
     divergedFrom,
-    confirmation: check?.isAdvice === true ? undefined : check?.confirmation,
+    confirmation: check?.confirmation,
+    whyAborted: check?.whyAborted,
   });
   const [problem] = unmet;
   const times = runs.length + (check?.unsavedRuns ?? 0);
@@ -167,10 +169,13 @@ async function openSeries(
   progress: ProgressOptions,
 ): Promise<Series> {
   const dropped = new Set<string>();
-  const open = (): Promise<ReplaySource> => {
+  const open = async (): Promise<ReplaySource> => {
     if (isBugFile(run)) return openBug(run, options, chooser, progress);
-    if (isForeignHistory(options.store, run)) return openFile(run, options, chooser);
-    return openSaved(run, options, (what) => dropped.add(what), { ...progress, chooser });
+    const isHistory = isForeignHistory(options.store, run);
+    const copy = isHistory ? await openCopiedHistory(run) : undefined;
+    if (isHistory && (copy === undefined || findHistoryOption(options) !== undefined))
+      return openFile(run, options, chooser, copy);
+    return openSaved(run, options, (what) => dropped.add(what), { ...progress, chooser, copy });
   };
   const source = await open();
   const notCarriedOver = [...summarizeLosses(source.losses), ...dropped];
@@ -228,7 +233,7 @@ function explainHiddenBug(
 }
 
 function describeSearch(
-  { followed, plan }: ReplaySource,
+  { followed }: ReplaySource,
   valid: Validity,
   check: FixCheck | undefined,
 ): string[] {
@@ -238,10 +243,9 @@ function describeSearch(
     ];
   }
   if (followed === undefined || valid !== 'valid' || check !== undefined) return [];
-  const advice = worldTraits[plan.world].isDeterministic
-    ? 'the same history now passes its checks'
-    : 'measure how often it recurs without the change, with dtest remember or --times 10';
-  return [`the saved failure did not recur, which does not prove a fix; ${advice}`];
+  return [
+    'the saved failure did not recur, which does not prove a fix; the same history now passes its checks',
+  ];
 }
 
 function countUnsent({ sent }: ReplaySource, { run, plan, stats }: RunResult): number {

@@ -22,6 +22,7 @@ import { parseGeography } from '../plan/geography.ts';
 import { getDistanceDefaults, parseSetting, resolveSettings } from '../plan/settings.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { type SavedRun, isFinished, openRun } from '../run/open-run.ts';
+import { checkUnfinishedRun } from '../run/check-unfinished.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
 import { assertWorldSupported, whyWorldUnsupported } from '../worlds/compatibility.ts';
 import { type WorldChooser, chooseWorld } from '../worlds/worlds.ts';
@@ -77,6 +78,8 @@ export function assertPlanTrusted(plan: Plan, source: ReplaySource, options: Rep
 }
 
 interface OpenOptions {
+  /** The run, if it is only a history file. */
+  readonly copy?: SavedRun | undefined;
   readonly chooser?: WorldChooser;
   /** Called with the progress of a build. */
   readonly onNote?: ((line: string) => void) | undefined;
@@ -87,15 +90,17 @@ export async function openSaved(
   run: string,
   options: ReplayChoices,
   drop: Drop,
-  { chooser = chooseWorld, onNote }: OpenOptions = {},
+  { chooser = chooseWorld, onNote, copy }: OpenOptions = {},
 ): Promise<ReplaySource> {
   const address = parseBugAddress(options.store, run);
-  const saved = await openRun(options.store, address.run);
+  const opened = copy ?? (await openRun(options.store, address.run));
   rejectHistoryOptions(options);
-  const old = saved.test.plan;
-  const withoutSettings = { ...saved.test, plan: { ...old, settings: {} } };
-  const admitted = await admitPlan(withoutSettings, saved.origin, options.system);
+  const old = opened.test.plan;
+  const withoutSettings = { ...opened.test, plan: { ...old, settings: {} } };
+  const admitted = await admitPlan(withoutSettings, opened.origin, options.system);
   const parts = await loadParts(admitted);
+  // A violation in the history must be followed like any other, or one lucky repetition would pass.
+  const saved = { ...opened, results: opened.results ?? (await checkUnfinishedRun(opened, parts)) };
   const { system } = parts;
   const isOtherSystem = maskSecrets(system.name) !== old.system;
   const usual = isOtherSystem && whyWorldUnsupported(system, old.world) ? 'auto' : old.world;
@@ -131,8 +136,7 @@ export async function openSaved(
   }
   const hasFileChanged = edited.length > 0 || otherProcessor !== undefined;
   notes.push(...edited.map((what) => `${what} has changed since that run`));
-  if (!isFinished(saved))
-    notes.push('the saved run was aborted; this verdict is only that of the replay');
+  if (!isFinished(saved) && saved.isCopy !== true) notes.push('the saved run was aborted');
 
   const convert = async (own: Repetition): Promise<Repetition> => {
     let moved = { ...own, plan: moveToWorld(own.plan, world.name, system, drop) };
@@ -141,7 +145,7 @@ export async function openSaved(
     return nemesisFile === undefined ? moved : applySchedule(moved.plan, nemesisFile, parts);
   };
   const recorded = { ...(await readRecordedRun(saved)), plan };
-  const listed = await convert(planRepetition(recorded, saved.results?.valid === 'invalid'));
+  const listed = await convert(planRepetition(recorded, saved.results.valid === 'invalid'));
   const isChanged = changes.length > 0;
   const hasSameSeed = world.name === old.world && worldTraits[world.name].isDeterministic;
   // A changed system may need more time for listed operations than the saved plan allows.

@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { findDeviations } from '../../runner/schedule/deviations.ts';
 import type { ScheduledFault } from '../plan/fault-schedule.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { drawSpans, expectNoService, readSpans, toSchedule } from '../testing/schedules.ts';
 import { planRepetition } from './repetition.ts';
@@ -22,7 +22,7 @@ async function record(faults: readonly ScheduledFault[], choices: PlanChoices = 
 }
 
 it('the spans of a run equal its schedule, and so do those of its replay', async () => {
-  const property = fc.asyncProperty(drawSpans(5), fc.nat(1000), async (spans, seed) => {
+  const property = fc.property(drawSpans(5), fc.nat(1000), async (spans, seed) => {
     const run = await record(toSchedule(spans), { seed });
     const { plan, losses } = planRepetition(run, false);
     const again = await simulate({ ...plan, seed: seed + 1 });

@@ -2,4 +2,4 @@ import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
 import { testSchedules } from '../testing/schedules.ts';
 
 skipReportsInFile();
-testSchedules('docker', 2);
+await testSchedules('docker', 2);

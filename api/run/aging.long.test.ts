@@ -6,7 +6,7 @@ import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { type RunOptions, type SystemDefinition, defineSystem, tcp } from '../../index.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 
 const store = createSuiteDirectory();
@@ -68,6 +68,16 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
       expect(causes?.[0]?.link.kind).toBe('unlinked');
       expect(reason).toContain('killed in its first start, after the creation of /data/id');
     });
+
+    it.each(['off', 'wide'] as const)(
+      'is an error, with swarm %s, if it exits without a crash too',
+      async (swarm) => {
+        const script = 'echo 1 >/data/lock; echo 1 >/data/id; exit 3';
+        await expect(
+          simulateCase({ bug: 'none', script, nemesis: 'kill', seed: 4, swarm }),
+        ).rejects.toThrow(swarm === 'wide' ? 'to start without any fault' : 'code 3');
+      },
+    );
 
     it.each([4, 8, 12, 16, 20])('passes seed %i if it can resume that start', async (seed) => {
       const { valid, reason, log } = await simulateCase({

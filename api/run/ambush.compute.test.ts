@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planCommand } from '../testing/plans.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 
 function planFor(shape: string, seed: number) {
   return planCommand(

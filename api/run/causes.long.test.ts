@@ -11,7 +11,7 @@ import { tries } from '../../core/testing/tries.ts';
 import { type RunOptions, defineNemesis, defineSystem, tcp } from '../../index.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
 import type { ScheduledFault } from '../plan/fault-schedule.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 import { createRunRequest } from './run.ts';
 

@@ -51,7 +51,7 @@ it('a Compose project is tested under faults', async () => {
     concurrency: 3,
   });
   expect(valid, reason).toBe('valid');
-  expect(faults[0]?.bit).toBeGreaterThan(0);
+  expect(faults[0]?.effective).toBeGreaterThan(0);
   const log = readFileSync(join(path, 'nodes/n1/node.log'), 'utf8');
   expect(log).toMatch(/a listens on 8080[^]*==> log\.jsonl <==/);
 });

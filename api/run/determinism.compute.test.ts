@@ -10,7 +10,7 @@ import {
   runTwice,
 } from '../../worlds/simulator/run-twice.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { verifyPlan } from './verify.ts';
 
 function planFor(system: string, seed: number, other: PlanChoices = {}): Plan {

@@ -201,7 +201,7 @@ describe.concurrent('a fault counts only on its own evidence', () => {
     const system = defineSystem({
       name: 'existing',
       client,
-      at: ports.ports.map((port) => `127.0.0.1:${port}`),
+      addresses: ports.ports.map((port) => `127.0.0.1:${port}`),
       start: ({ id }) => cluster.start(id),
       kill: ({ id }) => cluster.kill(id),
       cut: () => undefined,
@@ -216,8 +216,8 @@ describe.concurrent('a fault counts only on its own evidence', () => {
       ...chooseLength(faults),
       concurrency: 3,
     });
-    const effective = result.faults.map(({ fault, bit }) => [fault, bit]);
-    expect(Object.fromEntries(effective)).toEqual({ kill: 1, partition: 0 });
+    const counts = result.faults.map(({ fault, effective }) => [fault, effective]);
+    expect(Object.fromEntries(counts)).toEqual({ kill: 1, partition: 0 });
     expect(result.valid).toBe('unknown');
   });
 });

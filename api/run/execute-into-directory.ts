@@ -1,4 +1,3 @@
-import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { HistoryEvent } from '../../core/history/event.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
@@ -17,27 +16,34 @@ import {
   statusSamplesFile,
   writeArtifacts,
 } from '../../results/run-directory.ts';
+import type { TestRecord } from '../../results/test-record.ts';
+import { openWorkDirectory } from '../work-directory.ts';
 import { createRunId } from './run-id.ts';
 import { type TestRequest, createTest } from '../plan/create-test.ts';
 import { followSimulation } from '../plan/follow-simulation.ts';
 import { shiftLabels } from '../../worlds/simulator/linux/node-log.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
+
+export interface RecordingRequest extends TestRequest {
+  /** Called once the nodes have started, which may reveal further secrets. */
+  readonly createRecord?: () => TestRecord;
+}
 
 /** Executes a test and writes its events to the run's directory as they happen. */
 export async function executeIntoDirectory(
   directory: RunDirectory,
-  request: TestRequest,
+  request: RecordingRequest,
   listener: ExecutionListener,
 ): Promise<Execution> {
-  // Beside the history, because the temporary directory may be in memory, where fsync is free.
-  const workDir = join(directory.path, 'work');
-  await mkdir(workDir);
+  const work = await openWorkDirectory(directory.path, request.world.name);
   await using ownCleanup = new AsyncDisposableStack();
-  if (!request.keep)
-    (request.cleanup ?? ownCleanup).defer(() => rm(workDir, { recursive: true, force: true }));
+  if (!request.keep) (request.cleanup ?? ownCleanup).use(work);
   const runId = createRunId(directory.name, directory.timestamp);
-  const test = createTest(request, { runId, workDir });
+  const test = createTest(request, { runId, workDir: work.path });
   try {
-    await using journal = await openJournal<HistoryEvent>(join(directory.path, historyFile));
+    await using journal = await openJournal<HistoryEvent>(join(directory.path, historyFile), {
+      createHeader: request.createRecord,
+    });
     await using statusSamples = await openJournal<StatusSample>(
       join(directory.path, statusSamplesFile),
     );
@@ -104,7 +110,7 @@ async function executeInVirtualTime(
   /** When the run's clock read 0. Only the logs of programs need it. */
   let originNs: number | undefined;
   const append = (event: HistoryEvent): void => {
-    if (test.plan.hasOpaqueNodes) originNs ??= time.clock.nowNs() - event.timeNs;
+    if (getNodeKind(test.plan) === 'program') originNs ??= time.clock.nowNs() - event.timeNs;
     events.push(event);
   };
   const keepLog = (node: NodeId, log: string): Promise<void> => {
@@ -112,7 +118,8 @@ async function executeInVirtualTime(
     return Promise.resolve();
   };
   try {
-    using follower = test.plan.hasOpaqueNodes && followSimulation(directory.path);
+    using follower =
+      getNodeKind(test.plan) === 'program' ? followSimulation(directory.path) : undefined;
     const { onNodes, realTimers } = follower ?? {};
     const own = { ...listener, onNodes, realTimers, onLog: keepLog };
     const execution = await time.run(() => executeTest(test, { ...noSink, append }, own));

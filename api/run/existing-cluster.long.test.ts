@@ -45,7 +45,7 @@ it("an existing cluster is checked, and its nodes are killed through the user's 
   const killed: string[] = [];
   const system = {
     ...rest,
-    at,
+    addresses: at,
     kill({ name }: { readonly name: string }) {
       killed.push(name);
       running.get(name)?.kill('SIGKILL');
@@ -60,7 +60,7 @@ it("an existing cluster is checked, and its nodes are killed through the user's 
     time: '6s',
     concurrency: 3,
   });
-  expect(finished.plan.world).toBe('there');
+  expect(finished.plan.world).toBe('existing');
   // The verdict is unknown on a machine that is too busy for any write to succeed.
   expect(finished.valid, finished.reason).not.toBe('invalid');
   expect(finished.stats.counts.ok).toBeGreaterThan(0);

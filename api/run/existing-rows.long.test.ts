@@ -1,7 +1,11 @@
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { defineSystem, http } from '../../index.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 import { trySystem } from '../try/try-system.ts';
@@ -39,31 +43,29 @@ const range = (from: number, to: number): readonly number[] =>
   Array.from({ length: to - from + 1 }, (_, at) => from + at);
 const calm = { world: 'local', nemesis: 'none', workload: 'rw', concurrency: 3 } as const;
 
-it('neither `try` nor repeated runs modify existing rows', async () => {
-  const { system, written } = shopWith(range(3, 50));
+it('no command writes to a key of an existing row', async () => {
+  const { system, written } = shopWith(range(0, 50));
   await trySystem({ system, world: 'local' });
-  // Its first key is only read.
-  expect(Math.min(...written())).toBe(100_001);
-  for (const first of [200_000, 300_000]) {
-    const before = written().length;
-    expect(
-      (await runWithoutReports({ ...calm, system, store, ops: 200, opsPerKey: 10 })).valid,
-    ).toBe('valid');
-    expect(Math.min(...written().slice(before))).toBe(first);
+  for (let runs = 0; runs < 2; runs++) {
+    const { valid } = await runWithoutReports({ ...calm, system, store, ops: 200, opsPerKey: 10 });
+    expect(valid).toBe('valid');
   }
+  expect(Math.min(...written())).toBeGreaterThanOrEqual(1e9);
 });
 
-it('a run leaves an existing row alone, even far beyond its first keys', async () => {
-  const { system, written } = shopWith([150]);
-  const { valid, stats } = await runWithoutReports({
-    ...calm,
-    system,
-    store,
-    ops: 1000,
-    opsPerKey: 4,
+it('a run refuses an update without a key in an existing cluster, before it sends one', async () => {
+  const requests: string[] = [];
+  await using server = createServer(({ url = '' }, response) => {
+    requests.push(url);
+    response.end('1');
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const system = defineSystem({
+    name: 'staging',
+    addresses: [`127.0.0.1:${(server.address() as AddressInfo).port}`],
+    client: http({ enqueue: 'POST /jobs/{key} {value}', dequeue: 'POST /jobs/take' }),
   });
-  expect(valid).toBe('valid');
-  expect(stats.reasons?.refused).toBeGreaterThan(0);
-  expect(Math.max(...written())).toBeGreaterThan(150);
-  expect(written()).not.toContain(150);
+  const running = runWithoutReports({ system, store, workload: 'queue', nemesis: 'none' });
+  await expect(running).rejects.toThrow('dequeue would change data that dtest did not create');
+  expect(requests).toEqual([]);
 });

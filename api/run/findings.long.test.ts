@@ -9,7 +9,7 @@ import { rngOf } from '../../core/math/rng.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { type RunOptions, campaign, run } from '../../index.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 import { renderCampaignJunit } from '../../reports/campaign/junit.ts';
 import { formatCampaign } from '../../reports/campaign/text.ts';
@@ -166,7 +166,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
   });
 
   it('is invalid if a replica that lags cannot stand in for another', async () => {
-    const { valid, reason } = await runWith('no-appends');
+    const { valid, reason } = await runWith('no-appends', { seed: 2 });
     expect(reason).toMatch(/^replicas had not caught up \(n2 .* after n[13] alone was stopped/);
     expect(valid).toBe('invalid');
   });
@@ -182,18 +182,19 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
   });
 
   it.each([
-    ['mustSurvive: []', 'kill, stop, power'],
-    ["mustSurvive: ['kill']", 'stop, power'],
+    ['mustSurvive: []', ['kill', 'stop, power']],
+    ["mustSurvive: ['kill']", ['stop, power']],
   ])('has the faults that `inMemory` turns off named by a campaign: %s', async (more, faults) => {
     const systems = getSystem(`inMemory: true, ${more}`);
-    const { problems } = await campaign({
+    const { obligations = [] } = await campaign({
       ...load,
       systems,
       workloads: 'rw',
       seeds: '1..1',
       store,
     });
-    expect(problems).toContain(`not tried: ${faults} (the system declares \`inMemory\`)`);
+    const open = obligations.filter(({ reason }) => reason?.includes('`inMemory`'));
+    expect(open.map(({ name }) => name)).toEqual(faults);
   });
 
   it('with `inMemory` accepts the faults of each seed by name, as its reproduce line has them', async () => {
@@ -224,9 +225,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
   it('names the error of a hook that never works, also to a campaign', async () => {
     const system = getSystem(`transfer: ({ to }) => to.request('POST /typo')`);
     const { digest, faults } = await runWith('none', { system, nemesis: 'transfer' });
-    expect(digest.otherFindings?.[0]?.reason).toMatch(
-      /transfer could not be injected: .*typo: 404/,
-    );
+    expect(digest.untried?.['fault transfer']).toMatch(/typo: 404/);
     // The first attempt outlasts the run.
     expect(faults).toMatchObject([{ injected: 0, failed: 1 }]);
   });

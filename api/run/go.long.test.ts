@@ -19,7 +19,7 @@ import {
   tcp,
   trySystem,
 } from '../../index.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 import { parseArguments } from '../options/arguments.ts';
 import { listRunArguments } from '../plan/command-line.ts';
@@ -186,7 +186,7 @@ export default defineSystem({
       nemesisInterval: '1s',
       rate: 10,
     });
-    expect(faults[0]?.bit).toBeGreaterThan(0);
+    expect(faults[0]?.effective).toBeGreaterThan(0);
     expect(log).toMatch(line);
   });
 
@@ -277,7 +277,12 @@ export default defineSystem({
       defineCounter(mode, {
         setup: async ([node]) => expect(await node!.request('increment')).toBe(1),
       });
-    const options = { workload: 'counter', nemesis: 'reset:frequent', nemesisInterval: '1s' };
+    const options = {
+      workload: 'counter',
+      nemesis: 'reset:frequent',
+      nemesisInterval: '1s',
+      seed: 2,
+    };
     expect(await simulateTwice({ ...options, system: define('once') })).toMatchObject({
       valid: 'valid',
     });

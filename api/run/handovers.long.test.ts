@@ -12,7 +12,7 @@ import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts'
 import raft from '../../examples/go-raft/kv.system.ts';
 import type { RunOptions, SystemDefinition } from '../../index.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 

@@ -3,7 +3,7 @@ import { classifyFailure } from '../../diagnosis/failure-kind.ts';
 import { smallPlan } from '../../campaign/testing/small-plan.ts';
 import { getBundledSystem } from '../registry/find-system.ts';
 import { formatRunCommand } from '../plan/command-line.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 
 it('with invariants off, only clients and observers detect violations, and the command has the flag', async () => {
   const findFailingChecker = async (invariants: string): Promise<string | undefined> => {

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'vitest';
 import { containsPath } from '../../core/host/contains-path.ts';
@@ -18,7 +18,7 @@ import { formatSummary } from '../../reports/summary.ts';
 import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
 import type { ScheduledFault } from '../plan/fault-schedule.ts';
 import { pause } from '../../nemesis/pause.ts';
-import { BrokenOff } from './saved-run.ts';
+import { RunAborted } from './saved-run.ts';
 
 const store = createSuiteDirectory();
 
@@ -113,7 +113,7 @@ describe.concurrent('each start', () => {
     const listStarts = (node: string) => readLog(result.run, node).match(/(?<=started with ).*/g);
     expect(listStarts('n1')).toEqual(['first first first', 'restart restart restart']);
     expect(listStarts('n2')).toEqual(['first first first', 'wiped wiped wiped']);
-    expect(peerDirectories.get('n2')).toMatch(/work\/n1\/data$/);
+    expect(peerDirectories.get('n2')).toMatch(/\.dtest-work-[^/]+\/n1\/data$/);
   });
 
   it('that is refused while a peer is down is repeated', async ({ expect }) => {
@@ -135,7 +135,7 @@ describe.concurrent('a first start that fails', () => {
 
   it('aborts the run with its first error, and saves its log', async ({ expect }) => {
     const error: unknown = await runService({ definition }).catch((each: unknown) => each);
-    if (!(error instanceof BrokenOff)) throw new Error('expected the run to be aborted');
+    if (!(error instanceof RunAborted)) throw new Error('expected the run to be aborted');
     expect(String(error.cause)).toMatch(/exited with code 1; its log:\nFATAL no license\n/);
     expect(readLog(error, 'n1')).toContain('at frame 50\n');
   });
@@ -160,7 +160,7 @@ describe.concurrent('an error of the harness', () => {
     });
 
   it('aborts a run without a violation', async ({ expect }) => {
-    await expect(runWith([])).rejects.toThrow(BrokenOff);
+    await expect(runWith([])).rejects.toThrow(RunAborted);
   });
 
   it('does not discard a violation', async ({ expect }) => {
@@ -216,6 +216,6 @@ it('data that a client reports as gone makes the run invalid, and the rest is ke
   expect(reason).toMatch(/^data loss: .* on n1 reported that data is gone.*the volume is gone/);
   expect(formatSummary(result.run)).toContain(`node data  ${dataPath}`);
   expect(readdirSync(join(dataPath, 'n1')).sort()).toEqual(['start.txt', 'values.jsonl']);
-  expect(containsPath(path, dataPath) || existsSync(join(path, 'work'))).toBe(false);
+  expect(containsPath(path, dataPath)).toBe(false);
   rmSync(dataPath, { recursive: true });
 });

@@ -25,7 +25,7 @@ it('raft is valid on lossy, slow and cut links', async () => {
     time: '12s',
   });
   expect(valid, reason).toBe('valid');
-  for (const { fault, injected, failed, bit } of faults) {
-    expect([fault, injected > 0, failed, bit > 0]).toEqual([fault, true, 0, true]);
+  for (const { fault, injected, failed, effective } of faults) {
+    expect([fault, injected > 0, failed, effective > 0]).toEqual([fault, true, 0, true]);
   }
 });

@@ -11,7 +11,7 @@ import type { ProgressOptions } from '../progress-options.ts';
 import { realClock } from '../real-clock.ts';
 import { whyWorldUnsupported } from '../worlds/compatibility.ts';
 import { type WorldChooser, chooseWorld, loadWorld } from '../worlds/worlds.ts';
-import { BrokenOff } from './saved-run.ts';
+import { RunAborted } from './saved-run.ts';
 
 /** Docker could not start a system that can run locally. It must reach `withLocalFallback`. */
 export class DockerFailed extends Error {}
@@ -32,7 +32,7 @@ export async function withLocalFallback<Result>(
   try {
     return await command(world === 'auto' ? createTentativeChooser() : chooseWithAdvice);
   } catch (error) {
-    const failure = error instanceof BrokenOff ? error.cause : error;
+    const failure = error instanceof RunAborted ? error.cause : error;
     if (!(failure instanceof DockerFailed) || signal?.aborted === true) throw error;
     const reason = `dtest used local processes, because Docker failed: ${failure.message}`;
     onNote?.('Docker could not start the cluster; continuing with local processes');
@@ -41,7 +41,7 @@ export async function withLocalFallback<Result>(
       throw new Error(`Docker failed: ${failure.message}\nLocal processes failed too`, { cause });
     });
     // The result has the reason, and the attempt would look like a run that crashed.
-    if (error instanceof BrokenOff) await rm(error.path, { recursive: true, force: true });
+    if (error instanceof RunAborted) await rm(error.path, { recursive: true, force: true });
     return result;
   }
 }

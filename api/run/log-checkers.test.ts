@@ -60,7 +60,7 @@ describe('node logs', () => {
     [
       'Exception in thread Thread-1:\nTraceback (most recent call last):\n  File "kv.py", line 9, in serve\nKeyError: 7',
       [],
-      'valid',
+      'unknown',
     ],
   ])('with %j, if %j went down, are %s', async (text, wentDown, expected) => {
     log('n1', `${text}\n`);
@@ -84,8 +84,8 @@ describe('node logs', () => {
     it.each([
       ['invalid', 'that process', inGo, { node: 'n1', atNs: 5e9 }],
       ['invalid', 'that process', inPython, { node: 'n1', atNs: 5e9 }],
-      ['valid', 'a later process', inGo, { node: 'n1', atNs: 9e9 }],
-      ['valid', 'another node', inGo, { node: 'n2', atNs: 5e9 }],
+      ['unknown', 'a later process', inGo, { node: 'n1', atNs: 9e9 }],
+      ['unknown', 'another node', inGo, { node: 'n2', atNs: 5e9 }],
     ])('are %s if %s stopped serving after a disk error', async (expected, _, lines, where) => {
       const labeled = lines.map((line) => `2.000000 | ${line}\n`).join('');
       log('n1', `0.000000 | [dtest] started\n${labeled}6.000000 | [dtest] started\n`);
@@ -97,12 +97,12 @@ describe('node logs', () => {
         failedCall: 'a sync failed',
       } as const;
       const outages = [{ seen, ...where, cause: 'a stall', summary: 'a stall' }];
-      const { valid, reason, warnings } = await evaluate(
+      const { valid, reason } = await evaluate(
         { hasOpaqueNodes: true },
         { crashes: [], incarnations, outages },
       );
       expect(valid).toBe(expected);
-      expect(expected === 'valid' ? JSON.stringify(warnings) : reason).toContain(lines.at(-1));
+      expect(reason).toContain(lines.at(-1));
     });
   });
 

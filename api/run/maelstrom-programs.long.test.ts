@@ -47,7 +47,7 @@ describe('a Maelstrom program', () => {
       timeout: '300ms',
     });
     expect(valid).toBe('valid');
-    expect(faults.find(({ fault }) => fault === 'partition')?.bit).toBeGreaterThan(0);
+    expect(faults.find(({ fault }) => fault === 'partition')?.effective).toBeGreaterThan(0);
     expect(stats.messages).toBeGreaterThan(0);
   });
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { isFaultEvent } from '../../core/history/event.ts';
 import { planCommand } from '../testing/plans.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 
 it.each(['one', 'halfway', 'churn'])(
   'membership:%s heals to all members, however soon the next one follows',

@@ -82,12 +82,19 @@ export async function saveFileCopies(
   return directory;
 }
 
-/** Creates a directory for a run, and removes those of the oldest runs. */
-async function createDirectory({ name }: Run): Promise<string> {
+/** Creates a directory for a run, and removes those of the oldest runs, except for the one that it repeats. */
+async function createDirectory({ name, startedAt, facts }: Run): Promise<string> {
   const parent = await ensureStateDirectory(defaultStateDir(), 'node-data');
+  const { originalStartedAt } = facts;
+  const isOriginal = (each: string): boolean =>
+    typeof originalStartedAt === 'string' && each.startsWith(toFileName(originalStartedAt));
   const newestFirst = (await readdir(parent)).sort().reverse();
-  for (const old of newestFirst.slice(maxKeptRuns - 1)) {
+  for (const old of newestFirst.slice(maxKeptRuns - 1).filter((each) => !isOriginal(each))) {
     await rm(join(parent, old), { recursive: true, force: true });
   }
-  return join(parent, `${new Date().toISOString()}-${name}`.replaceAll(/[^\w.-]/g, '-'));
+  return join(parent, toFileName(`${startedAt}-${name}`));
+}
+
+function toFileName(text: string): string {
+  return text.replaceAll(/[^\w.-]/g, '-');
 }

@@ -4,26 +4,22 @@ import { join } from 'node:path';
 import { dtestJsonl } from '../../histories/formats/dtest-jsonl.ts';
 import type { History } from '../../core/history/history.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
-import type { Plan, PlannedOperation, Results, Run } from '../../core/run/run.ts';
+import type { PlannedOperation, Results, Run } from '../../core/run/run.ts';
 import { textChunks } from '../../results/lines.ts';
 import {
   type RunDirectory,
   historyFile,
   operationsFile,
   planFile,
-  readJson,
-  resultsFile,
   statusSamplesFile,
   toRunDirectory,
 } from '../../results/run-directory.ts';
-import { isOfFinishedRun, isUnfoundedVerdict } from '../../results/saved-results.ts';
-import { quoteSavedCommand } from '../saved-data/saved-command.ts';
 import { type Origin, findOrigin } from '../saved-data/trust.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
-import type { SavedTest } from './saved-run.ts';
-import { UsageError, blameInput, messageOf, throwUsageError } from '../../core/failure.ts';
-import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { UsageError, blameInput, messageOf } from '../../core/failure.ts';
 import { findResult } from '../../results/kinds.ts';
+import { readResults } from '../readers/read-results.ts';
+import { type SavedTest, readTest } from '../readers/read-test.ts';
 
 /** A saved run. It has no results if dtest was killed before the verdict. */
 export interface SavedRun {
@@ -32,23 +28,18 @@ export interface SavedRun {
   readonly test: SavedTest;
   readonly history: History;
   readonly results?: Results;
+  /** Set for a history outside its run. `directory` then has the path of that file. */
+  readonly isCopy?: true;
 }
 
 /** Opens a saved run as data. Nothing may be loaded from its plan before `admitRun`. */
 export async function openRun(store: string, text: string): Promise<SavedRun> {
   const directory = toRunDirectory((await findResult(store, text, ['run'])).path);
-  const read = validateSavedTest(
-    await readJson(join(directory.path, planFile)).catch(throwUsageError),
-    directory,
-  );
-  // A damaged plan may lack these.
-  const saved: Partial<Plan> = read.plan;
-  const plan = { ...read.plan, settings: saved.settings ?? {}, faults: saved.faults ?? [] };
   const test = await withOperations(
-    { ...read, plan, command: quoteSavedCommand(read.command) },
+    await readTest(directory.path),
     join(directory.path, operationsFile),
   );
-  const results = await readResults(join(directory.path, resultsFile));
+  const results = await readResults(directory.path);
   const historyPath = join(directory.path, historyFile);
   if (!existsSync(historyPath)) {
     throw new UsageError(`expected the run's ${historyFile} in ${directory.path}, found none`);
@@ -72,13 +63,7 @@ export async function admitRun<Saved extends SavedRun>(
 
 /** Whether a saved run reached its own verdict. */
 export function isFinished({ results }: SavedRun): boolean {
-  return results !== undefined && isOfFinishedRun(results);
-}
-
-async function readResults(path: string): Promise<Results | undefined> {
-  if (!existsSync(path)) return undefined;
-  const results = (await readJson(path).catch(throwUsageError)) as Results;
-  return isUnfoundedVerdict(results) ? undefined : results;
+  return results !== undefined && results.isAborted !== true;
 }
 
 async function withOperations(test: SavedTest, path: string): Promise<SavedTest> {
@@ -117,15 +102,4 @@ export async function readStatusSamples(directory: RunDirectory): Promise<readon
 export function toRun({ directory, test, history }: SavedRun, results: Results): Run {
   const { name, startedAt, command, plan, facts } = test;
   return { name, path: directory.path, startedAt, command, plan, facts, history, results };
-}
-
-function validateSavedTest(value: unknown, directory: RunDirectory): SavedTest {
-  const test = value as Partial<SavedTest> | null;
-  const { system, workload, world = '' } = test?.plan ?? {};
-  const isPlanned =
-    typeof system === 'string' && typeof workload === 'string' && Object.hasOwn(worldTraits, world);
-  if (test?.schema === 1 && isPlanned && typeof test.command === 'string') return test as SavedTest;
-  throw new UsageError(
-    `expected a ${planFile} of schema 1 in ${directory.path}, got something else; was it written by a newer dtest?`,
-  );
 }

@@ -67,8 +67,8 @@ async function expectValidRun(options: RunOptions): Promise<RunResult> {
   });
   expect(run.valid, run.reason).toBe('valid');
   expect(run.facts).toMatchObject({ reach: 'published' });
-  for (const { fault, injected, failed, bit } of run.faults) {
-    expect([fault, injected > 0, failed, bit > 0]).toEqual([fault, true, 0, true]);
+  for (const { fault, injected, failed, effective } of run.faults) {
+    expect([fault, injected > 0, failed, effective > 0]).toEqual([fault, true, 0, true]);
   }
   return run;
 }
@@ -121,7 +121,7 @@ describe.runIf(isPublished).concurrent('through published ports', () => {
       nemesisFile,
     });
     const lines = readFileSync(join(path, 'history.jsonl'), 'utf8').trim().split('\n');
-    const history = historyOf(lines.map((line) => JSON.parse(line) as HistoryEvent));
+    const history = historyOf(lines.slice(1).map((line) => JSON.parse(line) as HistoryEvent));
     // While the process is dying, its socket may accept any number of connections.
     const death = [...history.events()].find(({ phase }) => phase === 'active')!;
     const writes = operationsOf(history).flatMap(({ invoke, complete }) =>

@@ -26,7 +26,8 @@ async function runAgainst(
   await once(server, 'listening');
   const system = defineSystem({
     name: 'wide-numbers',
-    at: [`127.0.0.1:${(server.address() as AddressInfo).port}`],
+    addresses: [`127.0.0.1:${(server.address() as AddressInfo).port}`],
+    hasKeys: false,
     client: http(
       {
         generate: 'POST /generate -> result',

@@ -7,7 +7,7 @@ import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { type RunOptions, type SystemDefinition, defineSystem, tcp } from '../../index.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 
 const store = createSuiteDirectory();
@@ -66,13 +66,26 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
       'invalid',
       /^the recovery took at least 19\.\d s, .* allows 3 s .*ready/,
     ],
-    ['starts-slowly', 200, undefined, 'valid', /linearizable/],
+    [
+      'starts-slowly',
+      200,
+      undefined,
+      'unknown',
+      /^the recovery took at least 19\d\.\d s.*`recoveryTimeoutMs`/,
+    ],
     ['starts-slowly', 200, 60, 'invalid', /^\d+ s after all faults were healed, the nodes still/],
     ['starts-slowly', forever, undefined, 'invalid', /^60\d s after all faults were healed/],
     ['refuses-writes', 20, undefined, 'valid', /linearizable/],
     ['refuses-writes', 2, 3, 'valid', /linearizable/],
     ['refuses-writes', 4, 3, 'invalid', /^the recovery took at least 3\.\d s.*no write succeeded/],
-    ['refuses-writes', 200, undefined, 'valid', /linearizable/],
+    [
+      'refuses-writes',
+      200,
+      undefined,
+      'unknown',
+      /^the recovery took at least 19\d\.\d s.*`recoveryTimeoutMs`/,
+    ],
+    ['refuses-writes', 200, 210, 'valid', /linearizable/],
     ['refuses-writes', 200, 60, 'invalid', /^no write succeeded within .*no slot/],
     ['refuses-writes', forever, undefined, 'invalid', /^no write succeeded within 60\d s/],
     ['hangs', 20, undefined, 'valid', /linearizable/],
@@ -81,7 +94,13 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
     ['hangs', forever, undefined, 'invalid', /^no (read|write) succeeded within 60\d s/],
     ['hides-a-key', 20, undefined, 'valid', /linearizable/],
     ['hides-a-key', 20, 10, 'invalid', /^the recovery took at least 1\d\.\d s.*reads of key 0/],
-    ['hides-a-key', 200, undefined, 'valid', /linearizable/],
+    [
+      'hides-a-key',
+      200,
+      undefined,
+      'unknown',
+      /^the recovery took at least 19\d\.\d s.*`recoveryTimeoutMs`/,
+    ],
     ['hides-a-key', 200, 60, 'invalid', /^no node answered reads of key 0/],
     ['hides-a-key', forever, undefined, 'invalid', /^no node answered reads of key 0/],
     ['exits', 20, undefined, 'invalid', /lease of the last process/],
@@ -217,10 +236,12 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
       expect([valid, findings]).toMatchObject(['valid', [{ kind: 'crash', status: 'excused' }]]);
     });
 
-    it('has no finding if its requests hang only for minutes', async () => {
-      const given = { symptom: 'ignores-writes', seconds: 200, trigger: forever, options };
-      const { valid, findings } = await simulateCase(given);
-      expect([valid, findings]).toEqual(['valid', undefined]);
+    it('has no finding if its requests hang for 100 s, and a doubt if they hang for 200 s', async () => {
+      const given = { symptom: 'ignores-writes', trigger: forever, options };
+      const short = await simulateCase({ ...given, seconds: 100 });
+      expect([short.valid, short.findings]).toEqual(['valid', undefined]);
+      const { valid, findings } = await simulateCase({ ...given, seconds: 200 });
+      expect([valid, findings]).toMatchObject(['unknown', [{ kind: 'outage', status: 'doubt' }]]);
     });
 
     it('is invalid if its requests hang and it must survive that fault', async () => {

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { hasHost, tellHost } from '../../core/host/handover.ts';
+import { hasHost, tellHost } from '../../core/host/host-exchange.ts';
 import type { Reporter } from '../../core/run/reporter.ts';
 import type { Run } from '../../core/run/run.ts';
 import { charts } from '../../reports/charts.ts';

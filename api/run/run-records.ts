@@ -54,7 +54,7 @@ export async function withRecords(
     : saved;
   const recorded = { ...withMessages, ...(timeline && { timeline }) };
   const lists = ['story', 'settings', 'steps', 'nodes'];
-  // Earlier versions saved no headline, and steps of another form.
+  // The story derives from the run, so one that lacks a headline is written again.
   const isOutdated = ({ headline }: Saved): boolean => headline === undefined;
   const explanation = await loadOrCreate(
     directory,

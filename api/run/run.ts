@@ -1,13 +1,9 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import { formatRoles } from '../../core/system/roles.ts';
 import type { Run } from '../../core/run/run.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { plural } from '../../reports/format.ts';
 import { assertGeneratorsWork } from '../../workloads/custom-workload.ts';
 import { blameInput } from '../../core/failure.ts';
-import { validateOptions } from '../options/accept.ts';
-import { findSystem } from '../registry/find-system.ts';
-import { resolveParts } from '../registry/parts.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import {
   type ChosenWorld,
@@ -17,14 +13,13 @@ import {
   isWorldName,
 } from '../worlds/worlds.ts';
 import { assertWorldSupported } from '../worlds/compatibility.ts';
-import { type ScheduledFault, findFaultSchedule } from '../plan/fault-schedule.ts';
+import type { ScheduledFault } from '../plan/fault-schedule.ts';
 import { withLocalFallback } from './local-fallback.ts';
 import { type RunResult, cleanAndRun } from './run-result.ts';
-import { type RunFlags, runOptions } from '../plan/options.ts';
-import { createPlan } from '../plan/plan.ts';
+import type { RunFlags } from '../plan/options.ts';
+import { listRunObligations } from '../plan/obligations.ts';
+import { prepareTest, resolveTest } from '../plan/resolve-test.ts';
 import type { RunRequest } from './saved-run.ts';
-import { buildWithProgress } from '../plan/program.ts';
-import { measureProgram } from '../plan/measure-program.ts';
 
 /** The options of `run`: the flags of `dtest run` in camel case, and progress callbacks. */
 export interface RunOptions extends Omit<RunFlags, 'system' | 'nemesis'>, ProgressOptions {
@@ -51,14 +46,15 @@ export async function run(call: RunOptions = {}): Promise<RunResult> {
   return runAndAnnounce(call, () => undefined);
 }
 
-/** Like `run`, but passes the verdict to `onVerdict` before the reports are rendered. */
+/** Like `run`, but also takes the project's configuration, and passes the verdict to `onVerdict` before the reports are rendered. */
 export function runAndAnnounce(
   call: RunOptions,
   onVerdict: (run: Run) => void,
+  configured: RunFlags = {},
 ): Promise<RunResult> {
   const { signal, onProgress } = call;
-  return withLocalFallback(call, async (chooser) => {
-    const request = await createRunRequest(call, chooser);
+  return withLocalFallback({ ...call, world: call.world ?? configured.world }, async (chooser) => {
+    const request = await createRunRequest(call, chooser, configured);
     return cleanAndRun({ ...request, onVerdict }, { signal, onProgress, onNote: call.onNote });
   });
 }
@@ -67,33 +63,29 @@ export function runAndAnnounce(
 export async function createRunRequest(
   call: RunOptions,
   chooser: WorldChooser = chooseWorld,
+  configured: RunFlags = {},
 ): Promise<RunRequest> {
-  const { workload, system: wanted, signal, onProgress, onNote, ...given } = call;
-  const accepted = validateOptions(runOptions, given);
-  const schedule = await findFaultSchedule(accepted);
-  const options = { ...accepted, schedule };
-  const parts = resolveParts(workload, await findSystem(wanted ?? options.system));
+  const { workload, system, signal, onProgress, onNote, ...given } = call;
+  const test = await resolveTest({ given, configured, system, workload });
+  const { parts, choices: options } = test;
   const expected = guessWorld(options.world, parts.system);
   assertWorldSupported(parts.system, expected);
   // A requested world is contacted only after the options have been found valid.
   const choose = (): Promise<ChosenWorld> => chooser(options.world, parts.system, options);
   const automatic = isWorldName(options.world) ? undefined : await choose();
-  await buildWithProgress(parts.system, automatic?.world.name ?? expected, onNote);
-  const draft = createPlan(parts, automatic?.world.name ?? expected, options);
-  const isWideSwarm = options.swarm === 'wide';
-  const profile = await measureProgram(draft, parts, { isWideSwarm, signal, onProgress, onNote });
-  const plan = draft.hasOpaqueNodes
-    ? createPlan(parts, draft.world, { ...options, ...profile })
-    : draft;
+  const progress = { signal, onProgress, onNote };
+  const prepared = await prepareTest(test, automatic?.world.name ?? expected, progress);
+  const plan = prepared.createPlan();
   blameInput(`the workload "${plan.workload}"`, () => assertGeneratorsWork(parts.workload, plan));
   const { world, why } = automatic ?? (await choose());
   const { bug = 'none' } = plan.settings;
   const planted = bug === 'none' ? '' : ` with ${bug}`;
   onNote?.(
-    `dtest run ${plan.workload} · ${plan.system}${planted} · ${formatWorld(plan.world)} (${why}) · ${plural(plan.nodes, 'node')} · seed ${plan.seed}`,
+    `dtest run ${plan.workload} · ${plan.system}${planted} · ${plan.world} (${why}) · ${plural(plan.nodes, 'node')} · seed ${plan.seed}`,
   );
   if (workload === undefined && plan.systemFile !== undefined)
     onNote?.(`workload ${plan.workload}: ${parts.workload.summary}`);
   if (plan.roles !== undefined) onNote?.(`roles: ${formatRoles(plan.roles)}`);
-  return { plan, parts, world, store: options.store, keep: options.keep };
+  const asked = listRunObligations(test, plan);
+  return { plan, parts, world, asked, store: options.store, keep: options.keep };
 }

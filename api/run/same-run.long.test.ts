@@ -10,7 +10,7 @@ import { tries } from '../../core/testing/tries.ts';
 import { campaign, replay, run } from '../../index.ts';
 import type { RunListener } from '../../runner/test.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 import { recordRun } from './saved-run.ts';
 

@@ -28,7 +28,7 @@ export async function saveCause<Saved extends Run>(
   );
   const results: Results = { ...run.results, causes };
   const problems = await tryWriteArtifacts(run, [
-    jsonArtifact(resultsFile, { schema: 1, ...results }),
+    jsonArtifact(resultsFile, { schema: 2, ...results }),
   ]);
   // The saved story is outdated now.
   await rm(join(run.path, explanationFile), { force: true }).catch(() => undefined);

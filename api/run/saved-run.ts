@@ -9,7 +9,6 @@ import { maskData, maskError, maskSecrets } from '../../core/secrets/mask.ts';
 import { discoverInSettings } from '../../core/options/settings.ts';
 import type { Execution } from '../../runner/execution.ts';
 import { evaluateDespiteError } from '../../runner/verdict/despite-error.ts';
-import { evaluateRun } from '../../runner/verdict/evaluate.ts';
 import type { RunListener } from '../../runner/test.ts';
 import {
   type RunDirectory,
@@ -24,14 +23,17 @@ import {
   tryWriteArtifacts,
 } from '../../results/run-directory.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
+import { type TestRecord, createTestRecord } from '../../results/test-record.ts';
+import { claimDirectory } from '../directory-owner.ts';
+import { readPackageJson } from '../package-root.ts';
 import { getPlantedBug } from '../plan/bug.ts';
 import { formatRunCommand } from '../plan/command-line.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
-import { addCauses } from '../plan/add-causes.ts';
+import { evaluateExecution } from '../evaluate/evaluate-execution.ts';
 import { createChecker } from '../plan/checker-options.ts';
 import { describeMachine } from '../machine-facts.ts';
-import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
+import { type Parts, loadParts } from '../registry/parts.ts';
 import { renewParts } from '../registry/renew-parts.ts';
 import { findDebugMoment } from '../../reports/debug-command.ts';
 import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
@@ -39,9 +41,9 @@ import type { WithStatusSamples, WithTimeline } from '../../reports/records.ts';
 import { renderReports } from './render-reports.ts';
 import { withRecords } from './run-records.ts';
 import { describeCommit } from '../saved-data/project.ts';
-import { type PortablePlan, makePortable } from '../saved-data/saved-paths.ts';
+import { makePortable } from '../saved-data/saved-paths.ts';
 import type { TestRequest } from '../plan/create-test.ts';
-import { listUnsupported } from '../plan/unsupported.ts';
+import type { Obligation } from '../../core/verdict/obligations.ts';
 import { assertUnmasked, maskPlan } from '../plan/masked-settings.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { type Rerun, recordSecondRun } from './second-run.ts';
@@ -50,10 +52,14 @@ import type { Cause } from '../../core/verdict/cause.ts';
 import { addExperiment } from '../../diagnosis/experiment/shortened-runs.ts';
 import { addCallStacks } from '../explain/call-stacks.ts';
 import { saveCause } from './saved-causes.ts';
+import { assertStartsWithoutCrash } from '../evaluate/simulate.ts';
 import { planProgram } from '../plan/program.ts';
+import type { SavedTest } from '../readers/read-test.ts';
 
 export interface RunRequest extends TestRequest {
   readonly store: string;
+  /** What the user has asked for, beyond what every run owes. Default: nothing. */
+  readonly asked?: readonly Obligation[];
   /** Further metadata for `test.json`, such as the run that this one replays. */
   readonly facts?: Readonly<Record<string, Json>>;
   /** The caller deletes the run if it is valid, so a valid run needs no reports. */
@@ -64,17 +70,6 @@ export interface RunRequest extends TestRequest {
   readonly earlier?: { readonly cause: Cause; readonly checksum: Json | undefined } | undefined;
   /** Called when the verdict is saved, before the run is explained and its reports are rendered. */
   readonly onVerdict?: (run: Run) => void;
-}
-
-/** The content of `test.json`. */
-export interface SavedTest extends PortablePlan {
-  readonly schema: 1;
-  /** Absent in runs of versions that had no recovery check. */
-  readonly hasRecoveryCheck?: true;
-  readonly name: string;
-  readonly startedAt: string;
-  readonly command: string;
-  readonly facts: Readonly<Record<string, Json>>;
 }
 
 export interface ExecutedRun {
@@ -90,8 +85,8 @@ export interface ExecutedRun {
  * The run failed because of dtest or its environment. Its directory contains the plan, the partial
  * history and the error.
  */
-export class BrokenOff extends Error {
-  override readonly name = 'BrokenOff';
+export class RunAborted extends Error {
+  override readonly name = 'RunAborted';
   readonly path: string;
 
   constructor({ path }: RunDirectory, cause: unknown, subject = 'run') {
@@ -181,31 +176,23 @@ export async function recordRun(
   const startedAt = new Date();
   const name = `${plan.workload}-${toFileName(plan.system)}`;
   const directory = await createRunDirectory(request.store, name, startedAt);
+  await using _claim = await claimDirectory(directory.path);
   const { operations, ...rest } = plan;
   const startFacts = { ...describeStart(plan, parts), ...request.facts };
   // Each call also masks the secrets that have been learned since, from starting the nodes.
   const describeTest = (): SavedTest => ({
-    schema: 1,
-    hasRecoveryCheck: true,
+    schema: 2,
     name,
     startedAt: startedAt.toISOString(),
     command: maskSecrets(formatReproduceCommand(request, directory)),
     ...makePortable(maskPlan(rest, parts.system), directory.path),
     facts: startFacts,
   });
+  const createRecord = (): TestRecord => recordTest(describeTest(), plan);
   await writeJson(join(directory.path, planFile), describeTest());
   await markAsLocal(directory.path, planFile);
   if (operations !== undefined) await writeArtifacts(directory, [serializeOperations(operations)]);
-  const abort = async (cause: unknown): Promise<never> => {
-    maskError(cause);
-    const stack = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
-    await tryWriteArtifacts(directory, [
-      { path: 'crash.txt', content: `${stack}\n` },
-      jsonArtifact(planFile, describeTest()),
-    ]);
-    await markAsLocal(directory.path, planFile);
-    throw new BrokenOff(directory, cause);
-  };
+  const abort = (cause: unknown): Promise<never> => abortRun(directory, describeTest(), cause);
   const problems: string[] = [];
   const collectFacts = ({ facts }: Execution) => maskData({ ...describeTest().facts, ...facts });
   const evaluate = async (recorded: Execution): Promise<Results> => {
@@ -217,15 +204,19 @@ export async function recordRun(
     // Ctrl-C during the workload asks for a verdict on the partial history; only a second one cancels
     // the check.
     const signal = recorded.cutShort === null ? listener.signal : undefined;
-    return checkRun(plan, recorded, { directory, parts, ...(signal && { signal }) });
+    const { asked = [] } = request;
+    return checkRun(plan, recorded, { directory, parts, asked, ...(signal && { signal }) });
   };
   const { execution, results: checked } = await evaluateDespiteError(
     (onRecorded) =>
-      executeIntoDirectory(directory, { ...request, parts }, { ...listener, onRecorded }).catch(
-        abort,
-      ),
+      executeIntoDirectory(
+        directory,
+        { ...request, parts, createRecord },
+        { ...listener, onRecorded },
+      ).catch(abort),
     evaluate,
   );
+  await assertStartsWithoutCrash(plan, parts, execution).catch(abort);
   const saved = describeTest();
   const run: Run & WithStatusSamples = {
     name,
@@ -252,6 +243,22 @@ export async function recordRun(
   };
 }
 
+async function abortRun(directory: RunDirectory, test: SavedTest, cause: unknown): Promise<never> {
+  maskError(cause);
+  const stack = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
+  await tryWriteArtifacts(directory, [
+    { path: 'crash.txt', content: `${stack}\n` },
+    jsonArtifact(planFile, test),
+  ]);
+  await markAsLocal(directory.path, planFile);
+  throw new RunAborted(directory, cause);
+}
+
+function recordTest(saved: SavedTest, { operations }: Plan): TestRecord {
+  const dtest = readPackageJson().version;
+  return createTestRecord(saved.plan, { dtest, hasListedOperations: operations !== undefined });
+}
+
 /** Returns the facts that are known before a run starts. */
 function describeStart(plan: Plan, parts: Parts): Record<string, Json> {
   const { warnings = [] } = parts.system;
@@ -270,7 +277,7 @@ async function saveResults(
   problems: string[],
 ): Promise<Results> {
   const unwritten = await tryWriteArtifacts(directory, [
-    jsonArtifact(resultsFile, { schema: 1, ...results }),
+    jsonArtifact(resultsFile, { schema: 2, ...results }),
   ]);
   problems.push(...unwritten);
   if (unwritten.length === 0) return maskData(results);
@@ -318,22 +325,18 @@ export async function checkRun(
     directory,
     parts,
     ...context
-  }: Pick<CheckContext, 'signal'> & { readonly directory: RunDirectory; readonly parts?: Parts },
+  }: Pick<CheckContext, 'signal'> &
+    Pick<RunRequest, 'asked'> & { readonly directory: RunDirectory; readonly parts?: Parts },
 ): Promise<Results> {
   const found = parts ?? (await loadParts(plan));
-  const { workload, system } = found;
-  const evaluated = await evaluateRun(plan, execution, createChecker(plan, workload), {
+  const results = await evaluateExecution(plan, execution, {
     ...context,
+    parts: found,
+    checker: createChecker(plan, found.workload),
     threads: availableParallelism(),
-    system,
-    logs: readNodeLogs(join(directory.path, historyFile)),
-    unsupported: listUnsupported(plan, found, execution.facts),
-    nemeses: new Map(Object.entries(getNemeses(system))),
-    hasNoLeader: system.traits?.hasNoLeader,
-    workload,
+    readLogs: () => readNodeLogs(join(directory.path, historyFile)),
+    areLogsSaved: true,
   });
-  const logs = readNodeLogs(join(directory.path, historyFile));
-  const results = addCauses(evaluated, execution, { plan, system, logs, areLogsSaved: true });
   const counterexample = findCounterexample({ history: execution.history, results });
   return counterexample === null ? results : { ...results, witness: counterexample.witness };
 }

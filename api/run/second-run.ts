@@ -5,7 +5,7 @@ import type { Plan, Results, Run } from '../../core/run/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { type TimelineFocus, findFocus, needsTimeline } from '../../diagnosis/focus.ts';
 import { TimelineRecorder } from '../explain/timeline-recorder.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import type { Parts } from '../registry/parts.ts';
 import { saveFileCopies } from './node-data.ts';
 import { createTimeline } from './timeline-file.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { planBundled } from '../testing/plans.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 
 const choices = {
   nodes: 1000,

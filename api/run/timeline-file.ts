@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../core/failure.ts';
+import { readTextFile } from '../../core/host/text-file.ts';
 import { mapNodeNames } from '../../core/system/roles.ts';
 import type { Run } from '../../core/run/run.ts';
 import type { TimelineEvent } from '../../core/run/timeline.ts';
@@ -43,7 +43,7 @@ export function readTimeline(run: Run): CreatedTimeline {
   const path = join(run.path, timelineFile);
   if (!isFile(path) || isLink(path)) return { problems: [] };
   try {
-    const { events, damage } = parseTimeline(readFileSync(path, 'utf8'));
+    const { events, damage } = parseTimeline(readTextFile(path));
     const problems = damage.map((each) => `${timelineFile} ${each}, so the report may lack events`);
     return { timeline: events, problems };
   } catch (error) {

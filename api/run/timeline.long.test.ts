@@ -9,7 +9,7 @@ import raft from '../../examples/go-raft/kv.system.ts';
 import { defineSystem, http, run, trySystem } from '../../index.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import { TimelineRecorder } from '../explain/timeline-recorder.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -56,7 +56,7 @@ it.for([
       `const queues = new Map();
 export default {
   name: 'duplicating-queue',
-  at: ${JSON.stringify(staging.addresses)},
+  addresses: ${JSON.stringify(staging.addresses)},
   client: {
     enqueue: ({ key, value }) => void queues.set(key, [...(queues.get(key) ?? []), value, value]),
     dequeue: ({ key }) => queues.get(key)?.shift() ?? null,
@@ -75,7 +75,7 @@ export default {
   },
 );
 
-it('check says so if the run was worse than its history', async () => {
+it('check returns the verdict of a run that was worse than its history', async () => {
   const { path, reason } = await run({
     world: 'sim',
     time: '1s',
@@ -84,7 +84,21 @@ it('check says so if the run was worse than its history', async () => {
     store,
   });
   const { exitCode, stdout } = await inProcess(store, ['check', path, '--quiet']);
-  expect(exitCode).toBe(0);
-  expect(stdout).toMatch(/^VALID /);
-  expect(stdout).toContain(`but the run itself was UNKNOWN: ${reason}`);
+  expect(exitCode).toBe(2);
+  expect(stdout).toContain(`the run was UNKNOWN: ${reason}; its history alone is valid`);
+  expect((await inProcess(store, ['check', path, '--stale-reads', 'allow'])).exitCode).toBe(2);
+});
+
+it('a weaker guarantee replaces the verdict that a run gave its history', async () => {
+  const { path, valid } = await run({
+    world: 'sim',
+    time: '2s',
+    reads: 'local',
+    nemesis: 'none',
+    invariants: 'off',
+    seed: 1,
+    store,
+  });
+  expect(valid).toBe('invalid');
+  expect((await inProcess(store, ['check', path, '--stale-reads', 'allow'])).exitCode).toBe(0);
 });

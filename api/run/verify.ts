@@ -1,4 +1,3 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import type { HistoryEvent } from '../../core/history/event.ts';
 import type { Plan, Run } from '../../core/run/run.ts';
 import {
@@ -8,8 +7,8 @@ import {
 } from '../../worlds/simulator/run-twice.ts';
 import { processor } from '../../worlds/simulator/native/processors.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
-import { worldTraits } from '../../core/cluster/world-traits.ts';
-import { simulate } from '../plan/simulate.ts';
+import { worldTraits, getNodeKind } from '../../core/cluster/world-traits.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { isWorldName } from '../worlds/worlds.ts';
 
 /**
@@ -27,8 +26,8 @@ export function verifyPlan(plan: Plan): Promise<DeterminismResult> {
 }
 
 /** Adds what the simulator cannot control on this machine to the description of a run that did not repeat. */
-export function addUncontrolled(description: string, { hasOpaqueNodes }: Plan): string {
-  const reasons = hasOpaqueNodes === true ? processor.listUncontrolled() : [];
+export function addUncontrolled(description: string, plan: Plan): string {
+  const reasons = getNodeKind(plan) === 'program' ? processor.listUncontrolled() : [];
   return reasons.length === 0 ? description : `${reasons.join('; ')}; ${description}`;
 }
 
@@ -36,7 +35,7 @@ export function addUncontrolled(description: string, { hasOpaqueNodes }: Plan): 
 export function assertVerifiable(world: string): void {
   if (isWorldName(world) && worldTraits[world].isDeterministic) return;
   throw new UsageError(
-    `expected --world sim for --verify, got ${formatWorld(world)}; only the simulator is deterministic`,
+    `expected --world sim for --verify, got ${world}; only the simulator is deterministic`,
   );
 }
 

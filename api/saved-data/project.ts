@@ -2,7 +2,8 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { execaSync } from 'execa';
 import { containsPath } from '../../core/host/contains-path.ts';
-import { askHost } from '../../core/host/handover.ts';
+import { addPublicTexts } from '../../core/secrets/mask.ts';
+import { askHost } from '../../core/host/host-exchange.ts';
 import { isFile } from '../../results/kinds.ts';
 
 /** The root of the repository that contains a directory, or else of the nearest package. */
@@ -19,8 +20,8 @@ export function getCurrentProject(): string {
 }
 
 /**
- * Lists the real paths of the existing files that a saved path may mean, best match first. An older
- * run does not say where its project began, so every suffix of the path is tried.
+ * Lists the real paths of the existing files that a saved path may mean, best match first. A
+ * run may not say where its project began, so every suffix of the path is tried.
  */
 export function listMatchingFiles(path: string, project: string): readonly string[] {
   const directories = listAncestors(process.cwd()).filter((each) => containsPath(project, each));
@@ -46,7 +47,10 @@ export function isTracked(file: string, project: string): boolean | undefined {
 /** Returns the fact that names the commit of the current project, if it has one. */
 export function describeCommit(): { readonly commit?: string } {
   const commit = askGit(getCurrentProject(), ['rev-parse', '--verify', '--quiet', 'HEAD']);
-  return commit === undefined ? {} : { commit };
+  if (commit === undefined) return {};
+  // In CI, a variable has it too.
+  addPublicTexts([commit]);
+  return { commit };
 }
 
 function askGit(project: string, command: readonly string[]): string | undefined {

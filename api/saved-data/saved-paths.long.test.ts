@@ -16,7 +16,7 @@ import {
   startStagingCluster,
 } from '../../worlds/existing/testing/staging-cluster.ts';
 import { makePortable } from './saved-paths.ts';
-import type { SavedTest } from '../run/saved-run.ts';
+import type { SavedTest } from '../readers/read-test.ts';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-checkouts-')));
 const artifact = join(root, 'downloads/artifact');
@@ -34,7 +34,8 @@ function createCheckout(name: string, { isFixed = false, file = systemPath } = {
   const source = `let issued = 0;
 export default {
   name: 'tickets',
-  at: ${JSON.stringify(staging.addresses)},
+  hasKeys: true,
+  addresses: ${JSON.stringify(staging.addresses)},
   client: { generate: () => ${isFixed ? 'issued++' : 'issued++ % 2'} },
   workloads: [{ name: 'issue', operations: { generate: null }, checker: 'unique-ids' }],
 };`;
@@ -89,8 +90,9 @@ it('an older run, which has an absolute path, uses the file of the checkout that
   const systemFile = { ...plan.systemFile, path: join(original, systemPath) };
   writeFileSync(join(run, 'test.json'), JSON.stringify({ ...rest, plan: { ...plan, systemFile } }));
 
-  const { exitCode, stderr } = await inProcess(fixed, ['replay', run]);
-  expect(exitCode, stderr).toBe(0);
+  const { exitCode, stdout, stderr } = await inProcess(fixed, ['replay', run]);
+  // The original file would fail. One pass on a real cluster does not confirm a fix.
+  expect([exitCode, stdout], stderr).toEqual([2, expect.stringContaining('--budget')]);
   expect(stderr).toContain(`${join(fixed, systemPath)} has changed since that run`);
 });
 

@@ -14,11 +14,11 @@ import { resolveSettings } from '../plan/settings.ts';
 /** A plan as `test.json` stores it, which has no path that is specific to one checkout. */
 export interface PortablePlan {
   /**
-   * Its paths are relative to the project. Older runs have absolute paths. Only `admitPlan` makes a
+   * Its paths are relative to the project, or absolute. Only `admitPlan` makes a
    * plan that was read from a file safe to load.
    */
   readonly plan: Plan;
-  /** The project's directory, relative to the run's. Absent in older runs, and if the plan has no path. */
+  /** The project's directory, relative to the run's. Absent if the plan has no relative path. */
   readonly projectDirectory?: string;
 }
 

@@ -1,6 +1,7 @@
-import { readFileSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { containsPath } from '../../core/host/contains-path.ts';
+import { readTextFile } from '../../core/host/text-file.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { type Settings, defaultOf } from '../../core/options/settings.ts';
 import type { System } from '../../core/system/system.ts';
@@ -27,6 +28,11 @@ export interface Origin {
 
 /** The origin of a queue's batches, and of a history file. */
 export const queueOrigin: Origin = { directories: [], isLocal: false };
+
+/** The origin of a history that names its own test. What arrived with it may lie around it. */
+export function getFileOrigin(path: string): Origin {
+  return { directories: [realpathSync(path)], isLocal: false };
+}
 
 /** Determines the origin of saved directories, whose plans are in `file`. */
 export function findOrigin(directories: readonly string[], file: string): Origin {
@@ -112,7 +118,7 @@ function isApartFromDownloads(file: string, project: string, saved: readonly str
 
 /** Importing a file runs it, so saved data must not select just any script of the project. */
 function hasDefaultExport(file: string): boolean {
-  return /^export default\b/m.test(readFileSync(file, 'utf8'));
+  return /^export default\b/m.test(readTextFile(file));
 }
 
 export interface ValueTrust {

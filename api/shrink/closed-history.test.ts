@@ -11,7 +11,7 @@ import { leaseMs } from '../../workloads/critical-sections.ts';
 import { getBundledParts } from '../registry/parts.ts';
 import { defaultRunOptions } from '../plan/options.ts';
 import { createPlan } from '../plan/plan.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 
 /** Of 400 histories, how many must have had a subset, and a subset that had to shrink further. */
 const enough = {

@@ -6,10 +6,10 @@ import { findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { saveExperiment } from '../experiment/save-experiment.ts';
 import { simulateShortened } from '../experiment/shortened-run.ts';
-import type { SimulationResult } from '../plan/simulate.ts';
+import type { SimulatingPool } from '../attempts/simulating-pool.ts';
 import { maskPlan } from '../plan/masked-settings.ts';
 import type { RunSearch } from './failed-run.ts';
-import { findSymptom, hasSameSymptom } from './symptom.ts';
+import { findSymptom, hasSameSymptom } from '../../diagnosis/evidence/symptom.ts';
 
 export interface LaterFaultsCut {
   readonly experiment: FaultExperiment;
@@ -24,19 +24,20 @@ const budgetShare = 0.5;
 export async function cutLaterFaults(
   recorded: RecordedRun,
   search: RunSearch,
+  pool: SimulatingPool,
 ): Promise<LaterFaultsCut | undefined> {
   const { saved, request, budget, work, onAttempt } = search;
   const { parts } = request;
   const { plan } = saved.test;
-  const runs = new Map<number, SimulationResult>();
+  const failingActs = new Set<number>();
   const run = async (maxActs: number) => {
     if (!budget.hasRoom(budgetShare)) return undefined;
     onAttempt('last needed fault', plan);
     budget.spend();
-    const shortened = await simulateShortened(plan, maxActs, parts).catch(() => undefined);
-    if (shortened?.simulated.results.valid === 'invalid')
-      runs.set(shortened.run.acts.length, shortened.simulated);
-    return shortened?.run;
+    const shortened = await pool.shorten(plan, maxActs);
+    if (shortened !== undefined && shortened.bugs.length > 0)
+      failingActs.add(shortened.acts.length);
+    return shortened;
   };
   const earlier = saved.bug.cause?.experiment;
   const isFinished = earlier !== undefined && earlier.outcome !== 'unfinished';
@@ -53,8 +54,9 @@ export async function cutLaterFaults(
     const problems = await saveExperiment(masked, { bugNumber: saved.bugNumber, experiment }, seed);
     for (const problem of problems) work.onNote?.(`warning: ${problem}`);
   }
-  const { execution, results } = runs.get(acts) ?? {};
-  if (execution === undefined || results === undefined) return { experiment };
+  if (!failingActs.has(acts) || work.signal?.aborted === true) return { experiment };
+  // The pool has shown that this run ends, but has not kept its history.
+  const { execution, results } = (await simulateShortened(plan, acts, parts)).simulated;
   const { history, statusSamples, mainEndNs } = execution;
   const { verdict } = results;
   const original = findSymptom(recorded.history, saved.results.verdict, recorded.statusSamples);

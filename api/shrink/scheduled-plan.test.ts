@@ -4,7 +4,7 @@ import { listFaultWindows } from '../../runner/faults/fault-windows.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import { listLeaders } from '../../runner/observer.ts';
 import { findFaultSchedule } from '../plan/fault-schedule.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 import { loadParts } from '../registry/parts.ts';
 import { planBundled } from '../testing/plans.ts';
 import { createScheduledPlan, planFromSchedule } from './scheduled-plan.ts';

@@ -4,7 +4,9 @@ import { historyOf } from '../../core/history/history.ts';
 import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { lock } from '../../workloads/lock.ts';
 import { createSearchPlanner } from '../../scripts/bugs/search.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
+import { createSimulatingPool } from '../attempts/simulating-pool.ts';
+import { loadParts } from '../registry/parts.ts';
 import { createBudget } from '../budget.ts';
 import { searchPlan } from './search-plan.ts';
 
@@ -16,7 +18,10 @@ it.runIf(isThorough)(
       1,
     );
     const { execution, results } = await simulate(plan);
+    await using pool = createSimulatingPool({});
     const search = {
+      pool,
+      parts: await loadParts(plan),
       bug: listBugs(results)[0]!,
       isFirstBug: true,
       verdict: results.verdict,

@@ -1,8 +1,7 @@
 import { operationsOf } from '../../core/history/history.ts';
-import { type ShownBug, listBugs } from '../../diagnosis/bugs/run-bugs.ts';
-import type { Plan, Results } from '../../core/run/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { type BugPattern, showsBug } from '../../diagnosis/bugs/matching.ts';
+import { type BugPattern, isFollowed } from '../../diagnosis/bugs/matching.ts';
 import { createScene, getEndNs } from '../../diagnosis/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
@@ -14,10 +13,10 @@ import type { Rerun } from '../../runner/shrink/rerun-search.ts';
 import { type Shrunk, type Test, shrink } from '../../runner/shrink/search.ts';
 import { type Setup, extractSetup } from '../../runner/shrink/setup.ts';
 import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
-import { type Parts, loadParts } from '../registry/parts.ts';
-import { type SimulationResult, simulate } from '../plan/simulate.ts';
+import type { Parts } from '../registry/parts.ts';
+import { type AttemptPool, type AttemptResult, planSeeds } from '../attempts/pool.ts';
 import type { Budget } from '../budget.ts';
-import { type Symptom, findSymptom, hasSameSymptom } from './symptom.ts';
+import { type Symptom, hasSameSymptom } from '../../diagnosis/evidence/symptom.ts';
 
 export interface PlanSearch {
   /** The bug that a smaller run must show. */
@@ -27,6 +26,9 @@ export interface PlanSearch {
   /** The run's verdict. Its evidence suggests what to remove first. */
   readonly verdict: Verdict;
   readonly budget: Budget;
+  readonly parts: Parts;
+  readonly pool: AttemptPool;
+  readonly signal?: AbortSignal | undefined;
   /** Called before each attempt. */
   readonly onAttempt?: (pass: string, best: Plan) => void;
 }
@@ -38,23 +40,20 @@ export interface PlanSearch {
  */
 export async function searchPlan(
   recorded: RecordedRun,
-  { bug, isFirstBug, verdict, budget, onAttempt }: PlanSearch,
+  search: PlanSearch,
 ): Promise<(Shrunk<Plan> & { readonly necessity: Necessity }) | null> {
-  // Once for all attempts, because loading a system builds its Go program.
-  const parts = await loadParts(recorded.plan);
+  const { bug, isFirstBug, verdict, budget, parts, pool, onAttempt } = search;
   const { system, workload } = parts;
   const setup = extractSetup(createExplicitPlan(recorded).plan, workload.setup ?? []);
-  const rules = { setup, parts };
   // The first plan that fails again sets the symptom, since only a repetition has status samples.
   let original: Symptom | undefined;
-  const isSame: FailureTest = ({ execution, results }) => {
-    if (!showsRelatedBug(results, bug)) return false;
-    const symptom = findSymptom(execution.history, results.verdict, execution.statusSamples);
+  const isSame: FailureTest = ({ bugs, symptom }) => {
+    if (!bugs.some((shown) => isFollowed(bug, shown))) return false;
     if (!isFirstBug || symptom === null) return true;
     original ??= symptom;
     return hasSameSymptom(original, symptom);
   };
-  const testWith = createCandidateTest(budget, rules, isSame);
+  const testWith = createCandidateTest({ budget, pool, setup }, isSame);
   const first = await findReproducingPlan(recorded, testWith(1));
   if (first === null) return null;
   const { best, isMinimal } = await shrink(setup.without(first), {
@@ -69,48 +68,31 @@ export async function searchPlan(
     ...(onAttempt === undefined ? {} : { onAttempt }),
   });
   const smallest = setup.with(best);
-  return {
-    best: smallest,
-    isMinimal,
-    necessity: await measureOnNewSeeds(smallest, parts, budget, isSame),
+  // Removing a fault shifts all later random choices, so one seed cannot show that it is necessary.
+  let seed = smallest.seed + firstNewSeed;
+  const rerun: Rerun<object> = async (candidate) => {
+    budget.spend();
+    const planFor = (each: number): Plan => ({ ...candidate, seed: each });
+    const result = await pool.attempt(planFor(seed), planSeeds(planFor, ++seed, replays));
+    if (result?.valid === 'valid') return 'passed';
+    return result !== undefined && isSame(result) ? result : 'inconclusive';
   };
+  const necessity = await measureNecessity(smallest, rerun, {
+    minReplays: replays,
+    maxReplays: replays,
+    isSpent: () => budget.isSpent(),
+    signal: search.signal,
+  });
+  return { best: smallest, isMinimal, necessity };
 }
 
 /** Whether a run fails as the saved one did. */
-type FailureTest = (run: SimulationResult) => boolean;
-
-/** In an identity of 0.4.0 without a link, a run with fewer faults may show the link, or need no fault at all. */
-function showsRelatedBug(results: Results, bug: BugPattern): boolean {
-  const { failure, anomaly, after } = bug.identity;
-  const isAlike = ({ identity, formerIdentity: former = identity }: ShownBug): boolean =>
-    former.failure === failure && former.anomaly === anomaly;
-  return showsBug(results, bug) || (after === 'unlinked' && listBugs(results).some(isAlike));
-}
+type FailureTest = (run: AttemptResult) => boolean;
 
 /** Beyond the seeds that the search has tried, and those that `replay --times` will. */
 const firstNewSeed = 10_000;
-
-/** Removing a fault shifts all later random choices, so one seed cannot show that it is necessary. */
-function measureOnNewSeeds(
-  plan: Plan,
-  parts: Parts,
-  budget: Budget,
-  isSame: FailureTest,
-): Promise<Necessity> {
-  let seed = plan.seed + firstNewSeed;
-  const rerun: Rerun<object> = async (candidate) => {
-    budget.spend();
-    const simulated = await simulate({ ...candidate, seed: seed++ }, { parts }).catch(() => null);
-    if (simulated === null) return 'inconclusive';
-    if (simulated.results.valid === 'valid') return 'passed';
-    return isSame(simulated) ? simulated : 'inconclusive';
-  };
-  return measureNecessity(plan, rerun, {
-    minReplays: 20,
-    maxReplays: 20,
-    isSpent: () => budget.isSpent(),
-  });
-}
+/** The runs that measure how often the result fails. */
+const replays = 20;
 
 function findClue({ history, plan }: RecordedRun, verdict: Verdict): Clue {
   const scene = createScene({ history, results: { verdict } });
@@ -146,24 +128,20 @@ const minSeedsPerRound = [1, 6];
  */
 const seedsFor = (share: number): number => Math.ceil(40 * share ** 4);
 
-/** The conditions that a candidate must meet for its failure to be the system's fault. */
-interface Rules {
-  readonly setup: Setup;
-  readonly parts: Parts;
-}
-
 function createCandidateTest(
-  budget: Budget,
-  rules: Rules,
+  { budget, pool, setup }: Pick<PlanSearch, 'budget' | 'pool'> & { readonly setup: Setup },
   isSame: FailureTest,
 ): (seeds: number) => Test<Plan> {
   return (minSeeds) => async (plan, best) => {
     const seeds = Math.max(minSeeds, seedsFor(fractionRemoved(plan, best)));
+    const planFor = (seed: number): Plan => setup.with({ ...plan, seed });
     for (let turn = 0; turn < seeds && !(turn > 0 && budget.isSpent()); turn++) {
-      const candidate = { ...plan, seed: plan.seed + turn };
+      const seed = plan.seed + turn;
       budget.spend();
-      const simulated = await simulateCandidate(candidate, rules);
-      if (simulated !== null && isSame(simulated)) return candidate;
+      const upcoming = planSeeds(planFor, seed + 1, seeds - turn - 1);
+      const result = await pool.attempt(planFor(seed), upcoming);
+      // A run that was aborted has no bug.
+      if (result !== undefined && !result.isMisused && isSame(result)) return { ...plan, seed };
     }
     return null;
   };
@@ -176,20 +154,6 @@ function fractionRemoved(plan: Plan, best: Plan): number {
     share(plan.operations?.length ?? 0, best.operations?.length ?? 0),
     share(plan.faults.length, best.faults.length),
   );
-}
-
-/**
- * Resolves with null if a candidate breaks the rules, or if the harness itself fails, for example
- * because no leader is elected.
- */
-async function simulateCandidate(
-  plan: Plan,
-  { setup, parts }: Rules,
-): Promise<SimulationResult | null> {
-  const simulated = await simulate(setup.with(plan), { parts }).catch(() => null);
-  if (simulated === null || !setup.wasDone(simulated.execution.history)) return null;
-  if (parts.workload.isMisused?.(plan, simulated.execution.history) === true) return null;
-  return simulated;
 }
 
 /**

@@ -9,7 +9,7 @@ import { writeArtifacts } from '../../results/run-directory.ts';
 import { UsageError } from '../../core/failure.ts';
 import { findSavedWorkload } from '../saved-data/saved-paths.ts';
 import { createBudget } from '../budget.ts';
-import { findSymptom, hasSameSymptom } from './symptom.ts';
+import { findSymptom, hasSameSymptom } from '../../diagnosis/evidence/symptom.ts';
 import type { FailedRun, ShrinkWork } from './failed-run.ts';
 
 /** The file in a run's directory that holds its shrunk history. */

@@ -17,8 +17,8 @@ import { admitRun } from '../run/open-run.ts';
 import { type RunResult, toRunResult } from '../run/run-result.ts';
 import { addReports, recordRun } from '../run/saved-run.ts';
 import { assertValuesTrusted } from '../saved-data/trust.ts';
-import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
+import { createSimulatingPool } from '../attempts/simulating-pool.ts';
 import { createBudget } from '../budget.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { cutLaterFaults } from './cut-later-faults.ts';
@@ -57,7 +57,6 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   assertValuesTrusted(first, parts.system, { ...work, origin });
   const budget = createBudget(work.budget ?? (isReal ? '5m' : undefined), work.signal);
   const { world } = await chooseWorld(plan.world, parts.system, work);
-  for (const line of await removeLeftovers(world)) work.onNote?.(line);
 
   const label = labelFailureKind(signature);
   work.onNote?.(`dtest shrink ${directory.path} · ${label} · ${formatPlanSize(first)}`);
@@ -117,9 +116,11 @@ async function searchSimulation(
   search: RunSearch,
 ): Promise<Reduction | null> {
   const { saved, request, work } = search;
-  const { experiment, shortest } = (await cutLaterFaults(recorded, search)) ?? {};
+  await using pool = createSimulatingPool({ signal: work.signal });
+  const { experiment, shortest } = (await cutLaterFaults(recorded, search, pool)) ?? {};
+  const subject = { bug: saved.bug, isFirstBug: saved.bugNumber === 1, parts: request.parts };
   const searchFrom = (start: RecordedRun, verdict: Verdict) =>
-    searchPlan(start, { ...search, bug: saved.bug, isFirstBug: saved.bugNumber === 1, verdict });
+    searchPlan(start, { ...search, ...subject, pool, signal: work.signal, verdict });
   // A list of faults cannot stop an ambush between two hits, so it may not repeat the shortened run.
   const shrunk =
     (shortest && (await searchFrom(shortest, shortest.verdict))) ??

@@ -6,7 +6,7 @@ import { linearizable } from '../../checkers/linearizability/index.ts';
 import { createBundledModel } from '../../checkers/models/index.ts';
 import type { OpEvent } from '../../core/history/event.ts';
 import { type History, historyOf } from '../../core/history/history.ts';
-import { findSymptom, hasSameSymptom, nameOtherFailure } from './symptom.ts';
+import { findSymptom, hasSameSymptom, nameOtherFailure } from '../../diagnosis/evidence/symptom.ts';
 import type { ShrinkWork } from './failed-run.ts';
 import { shrinkFailingHistory } from './shrink-history.ts';
 

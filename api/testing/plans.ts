@@ -6,7 +6,7 @@ import { getBundledSystem } from '../registry/find-system.ts';
 import { type Parts, resolveParts } from '../registry/parts.ts';
 import { defaultRunOptions, runOptions } from '../plan/options.ts';
 import { createPlan } from '../plan/plan.ts';
-import { simulate } from '../plan/simulate.ts';
+import { simulate } from '../evaluate/simulate.ts';
 
 /** The options of a run of a bundled system that differ from the defaults. */
 export type PlanChoices = Partial<Parameters<typeof createPlan>[2]> & {

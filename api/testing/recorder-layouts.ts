@@ -1,5 +1,5 @@
 // Random histories of a key-value store, and random ways in which a recorder may write them.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Json, JsonObject } from '../../core/json.ts';
 
 type Outcome = 'ok' | 'fail' | 'info';

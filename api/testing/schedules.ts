@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isFaultEvent } from '../../core/history/event.ts';
 import { collectFaultSpans } from '../../core/faults/fault-spans.ts';
@@ -79,9 +79,11 @@ function omitTimes(spans: readonly Span[]): unknown[] {
 }
 
 /** Defines tests that run and replay drawn schedules on real nodes. */
-export function testSchedules(world: 'local' | 'docker', count: number): void {
+export async function testSchedules(world: 'local' | 'docker', count: number): Promise<void> {
   const store = createSuiteDirectory();
-  const cases = fc.sample(drawSpans(3), { numRuns: count, seed: 5 }).map((spans) => ({ spans }));
+  const cases = (await fc.sample(drawSpans(3), { numRuns: count, seed: 5 })).map((spans) => ({
+    spans,
+  }));
   it.each(cases)('a run and its replay have the faults of schedule %#', async ({ spans }) => {
     const options = { world, store, nodes: 3, rate: 30, time: '5s', timeout: '500ms', seed: 1 };
     const first = await run({ ...options, nemesis: toSchedule(spans) });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { checkAbortedRun } from '../../cli/report/report.ts';
 import type { Results, Run } from '../../core/run/run.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import { type Verdict, mergeValidity } from '../../core/verdict/verdict.ts';
 import { resultsFile } from '../../results/run-directory.ts';
 import type { CheckedFile } from '../check/check-source.ts';
 import { check } from '../check/check.ts';
@@ -24,7 +24,9 @@ export async function expectVerdictsToAgree(run: Run): Promise<Verdict> {
   if (original === undefined) throw new Error(`expected a verdict of ${name} in: ${command}`);
 
   const checked = (await check({ files: path })).files[0] as CheckedFile;
-  expect(checked.verdict.valid, `${command}: ${checked.verdict.summary}`).toBe(original.valid);
+  expect(checked.verdict.valid, `${command}: ${checked.verdict.summary}`).toBe(
+    mergeValidity([valid, original.valid]),
+  );
   expect(checked.verdict.summary, command).toContain(original.summary);
   expect(checked, command).toMatchObject({ guessed: false, run: { valid, reason } });
 

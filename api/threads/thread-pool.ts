@@ -5,6 +5,7 @@ import { channel } from '../../core/concurrent/channel.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { listBuilds } from '../../worlds/simulator/go/build.ts';
 import { watchTimeBudget } from './time-budget.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 /** The build finds the module of a thread only where `entryUrl` is the argument of `new Worker`. */
 type StartWorker = (options: WorkerOptions) => Worker;
@@ -54,8 +55,8 @@ const heapMb = 1024;
 const maxProgramRunsPerThread = 500;
 
 /** Returns the CPU time after which the simulation of a plan is taken to hang. */
-export function getRunBudgetMs({ hasOpaqueNodes }: Plan): number {
-  return hasOpaqueNodes ? programDeadlineMs : deadlineMs;
+export function getRunBudgetMs(plan: Plan): number {
+  return getNodeKind(plan) === 'program' ? programDeadlineMs : deadlineMs;
 }
 
 /** Creates a pool whose threads start when they get their first task. */
@@ -64,15 +65,19 @@ export function createThreadPool<Task extends PlanTask, Response extends { reado
   size: number,
 ): ThreadPool<Task, Response> {
   const threads = Array.from({ length: size }, () => createThread<Task, Response>(startWorker));
-  const idle = channel<ThreadPool<Task, Response>>(size);
-  for (const each of threads) void idle.send(each);
+  // The thread that was used last gets the next task, so that tasks in a row keep to one with optimized code.
+  const idle = [...threads];
+  const turns = channel<null>(size);
+  for (const _ of threads) void turns.send(null);
   return {
     async ask(task, limits) {
-      const own = (await idle.receive()) as ThreadPool<Task, Response>;
+      await turns.receive();
+      const own = idle.pop() as ThreadPool<Task, Response>;
       try {
         return await own.ask(task, limits);
       } finally {
-        void idle.send(own);
+        idle.push(own);
+        void turns.send(null);
       }
     },
     async [Symbol.asyncDispose]() {
@@ -99,7 +104,8 @@ function createThread<Task extends PlanTask, Response extends { readonly kind: s
       const startMs = performance.now();
       worker ??= startWorker({ resourceLimits: { maxOldGenerationSizeMb: heapMb } });
       const answer = await runTask<Response>(worker, task, limits);
-      const isOld = task.plan.hasOpaqueNodes === true && ++programRuns >= maxProgramRunsPerThread;
+      const isOld =
+        getNodeKind(task.plan) === 'program' && ++programRuns >= maxProgramRunsPerThread;
       if (isOld || ['died', 'overdue', 'abandoned'].includes(answer.kind)) await end();
       return { answer, wallMs: performance.now() - startMs };
     },

@@ -11,7 +11,7 @@ import {
   mayMeanAbsence,
   statesSuccess,
 } from './candidates.ts';
-import { formatOutcome } from './deviation.ts';
+import { formatOutcome } from './format-outcome.ts';
 import { type Change, type TryCheck } from './try-check.ts';
 import { type RoundTrip, marker } from './first-write.ts';
 import { adviseOnDroppedWrites } from './other-nodes.ts';

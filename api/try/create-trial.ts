@@ -4,7 +4,10 @@ import type { World } from '../../core/cluster/world.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
 import type { System } from '../../core/system/system.ts';
+import type { Session } from '../../runner/session.ts';
 import { parseDuration } from '../durations.ts';
+import { listDeclaredOptions } from '../plan/checker-options.ts';
+import type { TestFlags } from '../plan/options.ts';
 import { realClock } from '../real-clock.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
@@ -19,6 +22,8 @@ export interface ClusterTrial {
   readonly world: World;
   readonly nodes: number;
   readonly settings: Settings;
+  /** The options of the system and of its guarantee. */
+  readonly flags: TestFlags;
   readonly timeoutMs: number;
   /** An existing directory for the nodes' data. */
   readonly workDir: string;
@@ -30,18 +35,21 @@ export interface ClusterTrial {
   readonly onNote?: ((line: string) => void) | undefined;
 }
 
-export function createTrial(request: ClusterTrial, cluster: Cluster): Trial {
+export function createTrial(request: ClusterTrial, session: Session): Trial {
+  const { cluster } = session;
   const { system, world, settings, timeoutMs, signal } = request;
   const highKey = createKeySource(cluster, randomInt(highKeys.min, highKeys.max));
   return {
     system,
+    session,
     cluster,
     clientNodes: listClientNodes(system, cluster.nodes),
     usesProxies: cluster.facts.network === 'proxies',
     clock: clockOf(world),
     settings,
     timeoutMs,
-    ...describeGuarantees(system, settings),
+    flags: request.flags,
+    ...describeGuarantees(request),
     signal,
     whyUnsupported: (fault) =>
       whyFaultUnsupported(system, fault, world.name) ??
@@ -57,30 +65,28 @@ export function createTrial(request: ClusterTrial, cluster: Cluster): Trial {
       const changed = await loadChanged(system, changes);
       if (changed === null) return null;
       changed.driver.adoptCluster?.(cluster.nodes, system.driver.listKnownNodes?.() ?? []);
-      const amended = createTrial({ ...request, system: changed, changes }, cluster);
+      const amended = createTrial({ ...request, system: changed, changes }, session);
       return { ...amended, readsAbsentKeys: this.readsAbsentKeys };
     },
   };
 }
 
-/** Reads what the system file says about its guarantees, so that no check demands more than a run. */
-function describeGuarantees(
-  system: System,
-  settings: Settings,
-): Pick<Trial, 'allowsStaleReads' | 'isCache' | 'hasConvergentCounters' | 'maxLagMs'> {
-  const { checkerOptions, startTimeoutMs = 0 } = system.traits ?? {};
-  const getOptions = (workload: string) => checkerOptions?.({ workload, settings }) ?? {};
-  const declared = listSupportedWorkloads(system).map(({ name }) => getOptions(name));
+/** Reads what the file and the configuration say about the guarantees, so that no check demands more than a run. */
+function describeGuarantees({
+  system,
+  settings,
+  flags,
+}: ClusterTrial): Pick<Trial, 'isCache' | 'maxLagMs'> {
+  const declared = listSupportedWorkloads(system).map((workload) => ({
+    ...listDeclaredOptions(system, workload, settings),
+    ...flags,
+  }));
   const deadlinesMs = declared.flatMap(({ settle }) =>
-    settle === undefined ? [] : parseDuration(String(settle), '`settle` of `checkerOptions`'),
+    settle === undefined ? [] : parseDuration(settle, '`settle`'),
   );
   return {
-    allowsStaleReads: declared.some(
-      ({ staleReads }) => staleReads === 'allow' || staleReads === 'cache',
-    ),
     isCache: declared.some(({ staleReads }) => staleReads === 'cache'),
-    hasConvergentCounters: getOptions('counter').staleReads === 'allow',
-    maxLagMs: Math.max(defaultSettleMs, startTimeoutMs, ...deadlinesMs),
+    maxLagMs: Math.max(defaultSettleMs, system.traits?.startTimeoutMs ?? 0, ...deadlinesMs),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { Op, Outcome } from '../../core/history/event.ts';
-import { formatOutcome } from './deviation.ts';
+import { formatOutcome } from './format-outcome.ts';
 import { type TryCheck, toExchanges } from './try-check.ts';
 import { describeNoRecovery, startAgain } from './restart.ts';
 import { type Trial, createUpdate, invokeOnce, connectClient, readUntil } from './trial.ts';

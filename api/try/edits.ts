@@ -1,12 +1,13 @@
 /* Turns changes into lines of the system file, and loads the file with them so that they can be tried. */
 import { randomUUID } from 'node:crypto';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { dirname, extname, join, relative } from 'node:path';
+import { readTextFile } from '../../core/host/text-file.ts';
 import type { System } from '../../core/system/system.ts';
 import { noteEdit } from '../../systems/custom/import-file.ts';
 import { loadSystem } from '../../systems/custom/load.ts';
 import { editField } from './edit-field.ts';
-import type { Change, FieldChange, TryCheck } from './try-check.ts';
+import { type Change, type FieldChange, type TryCheck, listApplicable } from './try-check.ts';
 
 type RequestChange = Exclude<Change, FieldChange>;
 
@@ -18,7 +19,7 @@ export async function loadChanged(
   changes: readonly Change[],
 ): Promise<System | null> {
   if (file === undefined) return null;
-  const source = applyChanges(await readFile(file.path, 'utf8'), changes);
+  const source = applyChanges(readTextFile(file.path), changes);
   if (source === null) return null;
   // Its imports and its `cwd` are relative to the directory of the file.
   const draft = join(dirname(file.path), `.dtest-try-${randomUUID()}${extname(file.path)}`);
@@ -43,26 +44,30 @@ export async function proposeEdits(
   { shouldApply }: { readonly shouldApply: boolean },
 ): Promise<readonly TryCheck[]> {
   if (file === undefined) return findings;
-  const original = await readFile(file.path, 'utf8');
+  const original = readTextFile(file.path);
   const groups = Map.groupBy(
     findings.filter(({ change }) => change !== undefined),
     (finding) => (finding.change && 'op' in finding.change ? finding.change.op : finding),
   );
   const edited = new Map<TryCheck, TryCheck>();
+  const applicable = listApplicable(findings);
   let source = original;
+  let applied = original;
   for (const group of groups.values()) {
     const changed = applyChanges(source, group.flatMap(listChanges));
     if (changed === null) continue;
     const edit = { file: relative('.', file.path), ...compareLines(source, changed) };
+    const isApplied = shouldApply && group.every((finding) => applicable.includes(finding));
     for (const finding of group) {
       const own = finding === group.at(-1) && { edit };
-      edited.set(finding, { ...finding, ...own, ...(shouldApply && { isApplied: true }) });
+      edited.set(finding, { ...finding, ...own, ...(isApplied && { isApplied }) });
     }
     source = changed;
+    if (isApplied) applied = changed;
   }
-  if (shouldApply && source !== original) {
-    await writeFile(file.path, source);
-    noteEdit(file.path, source);
+  if (applied !== original) {
+    await writeFile(file.path, applied);
+    noteEdit(file.path, applied);
   }
   return findings.map((finding) => edited.get(finding) ?? finding);
 }

@@ -1,10 +1,11 @@
 /* Waits until some node accepts a write, since a cluster may serve reads long before it has a leader. */
 import type { Node } from '../../core/cluster/cluster.ts';
-import type { Key, Outcome } from '../../core/history/event.ts';
+import type { Key, Op, Outcome } from '../../core/history/event.ts';
 import { suggestsIndeterminate } from '../../systems/custom/clients/failure-signals.ts';
-import { formatOutcome, formatRequest } from './deviation.ts';
+import { formatRequest } from '../../workloads/smoke-steps.ts';
+import { formatOutcome } from './format-outcome.ts';
 import { type TryCheck, unknownCause } from './try-check.ts';
-import { type ProbeStep, listProbeCases } from './probe-cases.ts';
+import { listSmokeCases } from './smoke-tests.ts';
 import { isRefusal, parseResponse } from './responses.ts';
 import { type Attempt, type Trial, invokeOnce, listExchanges, sortLeaderFirst } from './trial.ts';
 
@@ -31,9 +32,9 @@ export async function waitForFirstWrite(trial: Trial): Promise<FirstWrite> {
   const { clock, signal } = trial;
   const { operations } = trial.system.driver;
   const canReadBack = operations.includes('write') && operations.includes('read');
-  const step: ProbeStep | undefined = canReadBack
-    ? { op: 'write', value: marker, wanted: { kind: 'done' } }
-    : listProbeCases(operations)[0]?.steps[0];
+  const step: Op | undefined = canReadBack
+    ? { op: 'write', value: marker }
+    : listSmokeCases(trial)[0]?.test.steps[0];
   const endNs = clock.nowNs() + maxWaitMs * 1e6;
   let unreadable: TryCheck | undefined;
   for (;;) {
@@ -119,7 +120,7 @@ function describeUnreadable(trial: Trial, write: Attempt, reads: readonly Attemp
   };
 }
 
-function describeRefusals({ op, value }: ProbeStep, attempts: readonly Attempt[]): TryCheck {
+function describeRefusals({ op, value }: Op, attempts: readonly Attempt[]): TryCheck {
   const outcomes = attempts.map(({ outcome }) => outcome);
   return {
     did: `${formatRequest(op, value)} through every node`,

@@ -130,13 +130,13 @@ async function suspectOtherWriters(
     if (!(await mayAcceptUpdate(trial, listNodes(trial, [role.name])))) continue;
     const names = entries.map(({ name }) => name).join(' and ');
     hypotheses.push({
-      finding,
+      finding: { ...finding, weakensTest: true },
       changes: [
         setField(role, 'clients', 'true'),
         ...entries.map((each) => setField(each, 'clients', 'false')),
       ],
       goal: 'writable',
-      explanation: `${role.name} accepts writes, and ${names} did not. ${passed}. Clients then never use ${names}, so keep the file as it is if they are meant to`,
+      explanation: `${role.name} accepts writes, and ${names} did not. ${passed}. Clients then never use ${names}, so --apply does not write this edit. Make it yourself, unless they are meant to`,
     });
   }
   return hypotheses;
@@ -148,21 +148,6 @@ async function mayAcceptUpdate(trial: Trial, nodes: readonly Node[]): Promise<bo
     return update === undefined ? [] : invokeOnce(trial, node, update);
   });
   return (await Promise.all(outcomes)).some(mayBeAcknowledgment);
-}
-
-/** Whether nothing was saved, or the saved data was lost. Only the user can say if that is the design. */
-export async function suspectMemory(
-  { cluster }: Trial,
-  finding: TryCheck,
-): Promise<readonly Hypothesis[]> {
-  for (const node of cluster.nodes) {
-    if (!hasDataDirectory(node) || (await node.storesData())) return [];
-    if (((await node.listDataElsewhere?.()) ?? []).length > 0) return [];
-  }
-  const explanation =
-    'no node has written a file to its data directory. Accept the proposed edit only if the service is meant to keep its data in memory. It implies `fullRestart: false`, and no run or campaign then restarts a node';
-  const changes = [{ field: 'inMemory', value: 'true' }] as const;
-  return [{ finding, changes, goal: 'writable', explanation }];
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { Outcome } from '../../core/history/event.ts';
-import { formatOutcome } from './deviation.ts';
+import { formatOutcome } from './format-outcome.ts';
 import { type TryCheck, quoteResponse, unknownCause } from './try-check.ts';
 import { marker } from './first-write.ts';
 import { containsNumber, isAlike, isRefusal } from './responses.ts';

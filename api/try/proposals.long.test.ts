@@ -42,13 +42,12 @@ async function apply(system: string): Promise<readonly string[]> {
   return [valid, ...added.map((line) => line.trim())];
 }
 
-it('proposes `inMemory`, changes the file only if asked to, and a run obeys it', async () => {
-  const system = writeSystem('nodes: 1', "FORGETS: '1',");
-  const source = readFileSync(system, 'utf8');
-  const { valid, findings } = await trySystem({ system, ...options });
-  expect([valid, findings[0]?.edit?.after]).toEqual(['invalid', '  inMemory: true,\n});']);
-  expect(readFileSync(system, 'utf8')).toBe(source);
-  expect(await apply(system)).toEqual(['valid', 'inMemory: true,']);
+it('does not excuse a lost write with `inMemory`', async () => {
+  expect(await apply(writeSystem('nodes: 1', "FORGETS: '1',"))).toEqual(['invalid']);
+});
+
+it('a run obeys `inMemory`', async () => {
+  const system = writeSystem('nodes: 1, inMemory: true', "FORGETS: '1',");
   const store = join(directory, 'store');
   await expect(run({ system, ...options, store, nemesis: 'kill' })).rejects.toThrow('`inMemory`');
 });
@@ -84,7 +83,7 @@ it.runIf(findNamespaceSupport().tools !== undefined)(
   },
 );
 
-it('moves the clients to the role that accepts writes, and then finds that the other keeps data', async () => {
+it('proposes to move the clients to the role that accepts writes, but does not write that', async () => {
   const system = writeSystem(
     `roles: {
     standby: { kind: 'replicas', nodes: 1, dependsOn: ['main'] },
@@ -92,8 +91,13 @@ it('moves the clients to the role that accepts writes, and then finds that the o
   }`,
     "READ_ONLY: index === 0 ? '1' : undefined,",
   );
-  expect((await apply(system)).slice(1)).toEqual([
-    "standby: { kind: 'server', nodes: 1, dependsOn: ['main'], clients: false },",
-    "main: { kind: 'server', nodes: 1, dependsOn: [], clients: true },",
+  const source = readFileSync(system, 'utf8');
+  const { valid, findings } = await trySystem({ system, ...options, apply: true });
+  expect([valid, readFileSync(system, 'utf8')]).toEqual(['invalid', source]);
+  expect(findings.flatMap(({ edit }) => edit?.after ?? [])).toEqual([
+    expect.stringContaining("main: { kind: 'server', nodes: 1, dependsOn: [], clients: true },"),
+    expect.stringContaining(
+      "standby: { kind: 'server', nodes: 1, dependsOn: ['main'], clients: false },",
+    ),
   ]);
 });

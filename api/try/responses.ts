@@ -1,7 +1,7 @@
 /* Reads raw responses, and derives candidates for what may follow `->`. */
 import type { Outcome } from '../../core/history/event.ts';
-import { type Json, tryParseJson } from '../../core/json.ts';
-import { sameData } from '../../core/collections/same-data.ts';
+import { tryParseJson } from '../../core/json.ts';
+import { findPath } from '../../core/collections/find-path.ts';
 import { isNotLeaderText } from '../../systems/custom/clients/failure-signals.ts';
 import { getLongResponse } from '../../systems/custom/raw-exchange.ts';
 
@@ -95,18 +95,4 @@ export function toPattern(text: string): string {
   return escapeText(text).replaceAll(varyingPart, (match, ...groups: readonly unknown[]) => {
     return varyingParts[groups.findIndex((group) => group !== undefined)]?.[1] ?? match;
   });
-}
-
-/** The path of a value in a response, such as `data.value`. Null if it is absent or is the whole response. */
-export function findPath(wanted: Json, came: unknown, depth = 0): string | null {
-  if (typeof came !== 'object' || came === null || depth > 4) return null;
-  for (const [name, value] of Object.entries(came)) {
-    // dtest's keys are long numbers, unlike the positions in an array.
-    const field = /\d{6}/.test(name) ? '{key}' : name;
-    if (sameData(value, wanted) || (typeof wanted === 'number' && value === String(wanted)))
-      return field;
-    const rest = findPath(wanted, value, depth + 1);
-    if (rest !== null) return `${field}.${rest}`;
-  }
-  return null;
 }

@@ -8,7 +8,7 @@ import {
 } from '../../core/workload/smoke-test.ts';
 import type { OpenSession } from '../../runner/phases/smoke-test.ts';
 import { waitForUpdate } from '../../runner/phases/visibility.ts';
-import { formatOutcome } from './deviation.ts';
+import { formatOutcome } from './format-outcome.ts';
 import { type TryCheck, unknownCause } from './try-check.ts';
 import { type TrialWorkload, openSession, toCheckExchanges } from './smoke-tests.ts';
 import { type Trial, whyNotReady } from './trial.ts';
@@ -165,10 +165,5 @@ export const adviceOnLoss = 'a run that kills nodes may report this as a violati
 
 function adviseOnLoss({ cluster }: Trial): string {
   const place = cluster.world === 'local' ? '' : '. Only what a node keeps in `dataDir` survives';
-  return `${adviceOnLoss}${place}. If the service keeps its data in memory, declare \`inMemory: true\``;
-}
-
-/** Whether a finding says that a restart of all nodes has lost an update. */
-export function isLostInRestart({ next }: TryCheck): boolean {
-  return next?.startsWith(adviceOnLoss) === true;
+  return `${adviceOnLoss}${place}. Only if the service is meant to keep its data in memory, declare \`inMemory: true\``;
 }

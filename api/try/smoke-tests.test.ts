@@ -8,7 +8,7 @@ function listNames(checkerOptions: Record<string, string>) {
   const client = http({ read: 'GET /{key} -> value', increment: 'POST /{key} -> value' });
   const definition = { name: 'counter', command: 'counter', client, checkerOptions };
   const system = createCustomSystem(definition, { directory: '.' }, null);
-  const trial = { system, settings: {}, cluster: { world: 'local' } } as Trial;
+  const trial = { system, settings: {}, flags: {}, cluster: { world: 'local' } } as Trial;
   return listTrialWorkloads(trial, []).map(({ workload }) => workload.name);
 }
 

@@ -2,7 +2,7 @@
 import { messageOf } from '../../core/failure.ts';
 import { ExitedAtStart, findExitAtStart } from '../../core/cluster/incarnation.ts';
 import { OutageError } from '../../runner/clients/unused-keys.ts';
-import { formatOutcome } from './deviation.ts';
+import { formatOutcome } from './format-outcome.ts';
 import { type TryCheck, toExchanges, unknownCause } from './try-check.ts';
 import { describeMisplacedPorts } from './ports.ts';
 import { type Trial, readMissing } from './trial.ts';

@@ -4,13 +4,16 @@ import type { Key, Op, Outcome } from '../../core/history/event.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import type { Client, System } from '../../core/system/system.ts';
 import { waitForReadiness } from '../../runner/phases/readiness.ts';
+import type { Session } from '../../runner/session.ts';
 import { leaseMs } from '../../workloads/critical-sections.ts';
+import type { TestFlags } from '../plan/options.ts';
 import { messageOf } from '../../core/failure.ts';
 import { type Change, type Exchange, toExchanges } from './try-check.ts';
 
 /** The cluster of `dtest try`. It has no other clients and no faults but those of the checks. */
 export interface Trial {
   readonly system: System;
+  readonly session: Session;
   readonly cluster: Cluster;
   /** The nodes that serve clients. */
   readonly clientNodes: readonly Node[];
@@ -21,12 +24,10 @@ export interface Trial {
   readonly timeoutMs: number;
   /** How long a read is repeated while replicas may lag. Default: 5 s. */
   readonly settleMs?: number | undefined;
-  /** Whether the system states that a read may miss a recent write. */
-  readonly allowsStaleReads: boolean;
-  /** Whether it states that any value may be forgotten. */
+  /** The options of the system and of its guarantee. */
+  readonly flags: TestFlags;
+  /** Whether the system states that any value may be forgotten. */
   readonly isCache: boolean;
-  /** Whether it allows stale reads of counters, so that an increment need not return the sum. */
-  readonly hasConvergentCounters: boolean;
   /** How long an update may take to appear if its guarantee is eventual. */
   readonly maxLagMs: number;
   /** Why a fault cannot be injected here, as a clause, or null. */
@@ -45,7 +46,7 @@ export interface Trial {
 }
 
 /** Above the keys of any run and below 2^31, for services that store keys as 32-bit integers. */
-export const highKeys = { min: 2_000_000_000, max: 2_099_000_000 };
+export const highKeys = { min: 2_010_000_000, max: 2_099_000_000 };
 
 /** The outcome of an operation, and the node to which it was sent. */
 export interface Attempt {

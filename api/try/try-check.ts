@@ -28,6 +28,8 @@ export interface TryCheck {
   readonly change?: Change;
   /** The changes to other fields that belong to `change`. */
   readonly furtherChanges?: readonly FieldChange[];
+  /** Set if the change also leaves something untested. `--apply` writes neither it nor the changes that were tried with it. */
+  readonly weakensTest?: true;
   /** Set if the change was written to the file. The check then no longer counts as failed. */
   readonly isApplied?: true;
   /** The consecutive lines of the system file that these changes replace, after the earlier edits. */
@@ -58,6 +60,12 @@ export interface FieldChange {
   readonly within?: readonly string[];
   /** Its code, or empty to remove the field. */
   readonly value: string;
+}
+
+/** Lists the checks whose changes `--apply` may write: those before the first that weakens the test. */
+export function listApplicable(checks: readonly TryCheck[]): readonly TryCheck[] {
+  const end = checks.findIndex(({ weakensTest }) => weakensTest === true);
+  return end < 0 ? checks : checks.slice(0, end);
 }
 
 /** What to say in place of a guess. */

@@ -1,35 +1,34 @@
 import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import { summarizeLog } from '../../core/cluster/log-summary.ts';
-import { type NodeId, nodeIds } from '../../core/cluster/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import { messageOf } from '../../core/failure.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
-import { findUnusedKeys } from '../../runner/clients/unused-keys.ts';
-import { waitForReadiness } from '../../runner/phases/readiness.ts';
-import { monitorStart } from '../../runner/phases/start-monitor.ts';
+import { assertUpdatesHaveKeys } from '../../runner/clients/unused-keys.ts';
+import { waitUntilReady } from '../../runner/phases/prepare-cluster.ts';
+import { type Session, openSession } from '../../runner/session.ts';
 import { ownerMark } from '../owner.ts';
+import { planSession } from '../plan/session-plan.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
 import { calibrate } from './calibrate.ts';
 import { type ClusterTrial, clockOf, createKeySource, createTrial } from './create-trial.ts';
 import { tryLinks } from './cut-links.ts';
 import { tryDeadNode } from './dead-node.ts';
-import { type TryCheck, unknownCause } from './try-check.ts';
+import type { TryCheck } from './try-check.ts';
 import { waitForFirstWrite } from './first-write.ts';
 import {
   type Hypothesis,
   type Milestone,
   suspectLayout,
-  suspectMemory,
   suspectStartOrder,
   suspectState,
 } from './hypotheses.ts';
-import { tryOperations } from './operations.ts';
 import { tryCustomWorkloads } from './custom-workloads.ts';
 import { isReplicated, isUnreplicated, tryOtherNodes } from './other-nodes.ts';
 import { waitForDeclaredPorts } from './ports.ts';
 import { tryPropagation } from './propagation.ts';
-import { isLostInRestart, tryRestart } from './restart.ts';
-import { type TrialWorkload, listTrialWorkloads } from './smoke-tests.ts';
+import { tryRestart } from './restart.ts';
+import { type TrialWorkload, listTrialWorkloads, tryOperations } from './smoke-tests.ts';
 import {
   adviseOnStartError,
   explainKeySearch,
@@ -40,7 +39,7 @@ import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { DockerFailed } from '../run/local-fallback.ts';
 import { createRunId } from '../run/run-id.ts';
 import { type Trial, readMissing, sortLeaderFirst } from './trial.ts';
-import { tryNodeHealth } from './node-health.ts';
+import { tryNodeHealth, tryNodeHealthAfterFaults } from './node-health.ts';
 
 export interface TriedCluster {
   readonly findings: readonly TryCheck[];
@@ -52,14 +51,14 @@ export interface TriedCluster {
 
 /** Starts a cluster, runs all applicable checks and stops it. */
 export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
-  const { system, world, nodes, signal, onProgress } = request;
+  const { world, nodes, signal, onProgress } = request;
   const startedNs = clockOf(world).nowNs();
   const start = { did: `start ${nodes === 1 ? 'a node' : `${nodes} nodes`}`, expected: 'ready' };
   onProgress?.(`${start.did}, and wait for readiness`);
-  let started: Cluster;
+  let opened: Session;
   const earlyLogs: Record<NodeId, readonly string[]> = {};
   try {
-    started = await startCluster(request, (name, log) => {
+    opened = await startCluster(request, (name, log) => {
       earlyLogs[name] = toLogLines(log);
       return Promise.resolve();
     });
@@ -73,9 +72,8 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
       : [];
     return { findings: [finding], logs: earlyLogs, milestones: [], hypotheses };
   }
-  await using cluster = started;
-  await using _system = { [Symbol.asyncDispose]: async () => system.driver.close?.() };
-  const trial = createTrial(request, cluster);
+  await using session = opened;
+  const trial = createTrial(request, session);
   const problem = await prepareCluster(trial, request);
   if (problem !== null)
     return await giveUp(request, trial, { ...start, result: 'wrong', ...problem });
@@ -102,11 +100,14 @@ async function tryReadyCluster(request: ClusterTrial, trial: Trial): Promise<Tri
       hypotheses: [],
     };
   const [leader] = await sortLeaderFirst(trial);
-  if (leader !== undefined && (await ignoresKeys(trial))) {
-    // Calibration and the probe cases each need an unused key.
+  const isKeyless = leader !== undefined && (await ignoresKeys(trial));
+  for (const workload of listSupportedWorkloads(trial.system))
+    assertUpdatesHaveKeys(trial.system, cluster.world, workload);
+  if (isKeyless) {
+    // Calibration needs an unused key.
     const checks = await runChecks({ ...trial, hasKeys: false }, leader, onProgress);
     const logs = await readLogTails(cluster);
-    return { findings: checks, logs, ...(await assessChecks(request, trial, checks)) };
+    return { findings: checks, logs, ...assessChecks(request, checks) };
   }
   onProgress?.('waiting for the first successful write');
   const first = await waitForFirstWrite(trial);
@@ -121,7 +122,7 @@ async function tryReadyCluster(request: ClusterTrial, trial: Trial): Promise<Tri
     : await calibrate(trial, first.roundTrip);
   const rest = isUsable ? await runChecks(calibrated, first.serving, onProgress) : [];
   const logs = await readLogTails(cluster);
-  const { milestones, hypotheses } = await assessChecks(request, calibrated, rest);
+  const { milestones, hypotheses } = assessChecks(request, rest);
   const aboutState = isUsable ? await suspectState(calibrated, first.serving) : [];
   const proposals = await withdrawUnsafeProposals(calibrated, first.serving, findings);
   // The remaining checks say nothing about the file if they ran with a line that was withdrawn.
@@ -157,19 +158,15 @@ async function giveUp(
 }
 
 /** Says what the checks of a cluster that accepts writes have shown about its file. */
-async function assessChecks(
+function assessChecks(
   request: ClusterTrial,
-  trial: Trial,
   checks: readonly TryCheck[],
-): Promise<Pick<TriedCluster, 'milestones' | 'hypotheses'>> {
-  const loss = checks.find(isLostInRestart);
+): Pick<TriedCluster, 'milestones' | 'hypotheses'> {
   const unreplicated = checks.find(isUnreplicated);
   return {
     milestones: checks.some(isReplicated) ? ['writable', 'replicated'] : ['writable'],
-    hypotheses: [
-      ...(loss === undefined ? [] : await suspectMemory(trial, loss)),
-      ...(unreplicated === undefined ? [] : suspectStartOrder(request, unreplicated, 'replicated')),
-    ],
+    hypotheses:
+      unreplicated === undefined ? [] : suspectStartOrder(request, unreplicated, 'replicated'),
   };
 }
 
@@ -178,21 +175,30 @@ async function prepareCluster(
   trial: Trial,
   { world, onNote }: ClusterTrial,
 ): Promise<Pick<TryCheck, 'came' | 'next' | 'exchanges'> | null> {
-  using monitor = monitorStart(trial.cluster.nodes, trial.clock, world.time ? undefined : onNote);
-  const onProgress = monitor.update;
   // A command of `setup` may be what makes a node open its port.
   const isSetupFirst = trial.system.launch.copiesDirectory === true;
-  const earlyError = isSetupFirst ? await runSetup(trial, onProgress) : null;
-  const misplaced = earlyError === null ? await waitForDeclaredPorts(trial) : null;
-  if (misplaced !== null) return { came: misplaced };
-  const setupError = isSetupFirst ? earlyError : await runSetup(trial, onProgress);
-  if (setupError !== null) return { came: setupError, next: unknownCause };
+  const reached: { isSetUp?: true; misplaced?: string | null } = {};
+  const checkPorts = async (): Promise<void> => {
+    reached.misplaced = await waitForDeclaredPorts(trial);
+    if (reached.misplaced !== null) throw new Error(reached.misplaced);
+  };
   try {
-    await waitForReadiness(trial, trial.cluster, { signal: trial.signal, onUnready: onProgress });
+    if (!isSetupFirst) await checkPorts();
+    await waitUntilReady(trial.session, {
+      signal: trial.signal,
+      onNote: world.time ? undefined : onNote,
+      async onSetUp() {
+        reached.isSetUp = true;
+        if (isSetupFirst) await checkPorts();
+      },
+    });
     return null;
   } catch (error) {
     trial.signal?.throwIfAborted();
-    return { came: messageOf(error), ...(await explainUnreadiness(trial, error)) };
+    const came = messageOf(error);
+    if (came === reached.misplaced) return { came };
+    if (reached.isSetUp !== true) return { came, next: adviseOnStartError(error) };
+    return { came, ...(await explainUnreadiness(trial, error)) };
   }
 }
 
@@ -211,11 +217,15 @@ async function runChecks(
   serving: Node,
   onProgress: ClusterTrial['onProgress'],
 ): Promise<readonly TryCheck[]> {
-  const startNs = calibrated.clock.nowNs();
-  const keys = await findUnusedKeys({
-    ...calibrated,
-    workload: listSupportedWorkloads(calibrated.system)[0],
-  }).catch((error: unknown) => ({ error }));
+  const { session, system, timeoutMs } = calibrated;
+  const watch = await session.watch();
+  const keys = await session
+    .findKeys({
+      system,
+      timeoutMs,
+      workload: listSupportedWorkloads(system)[0],
+    })
+    .catch((error: unknown) => ({ error }));
   if ('error' in keys) return [await explainKeySearch(calibrated, keys.error)];
   const trial = { ...calibrated, freshKey: createKeySource(calibrated.cluster, keys.firstKey) };
   const findings: TryCheck[] = [];
@@ -232,6 +242,7 @@ async function runChecks(
     'running your workloads with one client',
     () => tryCustomWorkloads(trial, serving),
   ] as const;
+  let unhealthy: readonly TryCheck[] = [];
   const parts = [
     // A custom workload needs the initial state, and its restart may move the leader.
     ...(trial.hasKeys ? [operations, custom] : [custom, operations]),
@@ -244,13 +255,17 @@ async function runChecks(
           getWorkloads().filter((each) => !isRegister(each)),
         ),
     ],
+    ['reading the logs', async () => (unhealthy = await tryNodeHealth(watch))],
     ['cutting the links', () => tryLinks(trial)],
     ['killing a node', () => tryDeadNode(trial, serving)],
     [
       'killing all nodes, and starting them again',
       () => tryRestart(trial, listBundled(), afterRestart),
     ],
-    ['reading the logs', () => tryNodeHealth(trial, startNs)],
+    [
+      'reading the logs',
+      () => (unhealthy.length > 0 ? [] : tryNodeHealthAfterFaults(watch, trial)),
+    ],
   ] as const;
   for (const [doing, work] of parts) {
     trial.signal?.throwIfAborted();
@@ -263,36 +278,18 @@ async function runChecks(
 function startCluster(
   request: ClusterTrial,
   onLog: NonNullable<WorldOptions['onLog']>,
-): Promise<Cluster> {
-  const { system, world, nodes, settings, workDir, signal, onProgress } = request;
-  return world.start({
-    runId: createRunId('try', system.name),
-    owner: ownerMark(),
-    keep: false,
-    nodes: nodeIds(nodes),
+): Promise<Session> {
+  const { system, world, nodes, settings, workDir, signal, onProgress, onNote } = request;
+  const test = {
     system,
-    settings,
-    linkFaults: nodes > 1 && whyFaultUnsupported(system, 'partition', world.name) === null,
-    workDir,
-    signal,
-    onLog,
-    onServiceLog: (name, log) => onLog(labelService(name), log),
-    onWarning: (message) => request.onNote?.(`warning: ${message}`),
-    ...(onProgress === undefined ? {} : { onProgress }),
-  });
-}
-
-async function runSetup(
-  { system, cluster, settings, signal }: Trial,
-  onProgress: ClusterTrial['onProgress'],
-): Promise<string | null> {
-  try {
-    await system.driver.setup?.(cluster.nodes, undefined, { settings, signal, onProgress });
-    return null;
-  } catch (error) {
-    signal?.throwIfAborted();
-    return messageOf(error);
-  }
+    world,
+    plan: { ...planSession(system, request.flags, { world: world.name, settings }).plan, nodes },
+    clock: clockOf(world),
+    cluster: { runId: createRunId('try', system.name), owner: ownerMark(), keep: false, workDir },
+  };
+  const linkFaults = nodes > 1 && whyFaultUnsupported(system, 'partition', world.name) === null;
+  const onServiceLog = (name: string, log: string) => onLog(labelService(name), log);
+  return openSession(test, { linkFaults }, { signal, onProgress, onNote, onLog, onServiceLog });
 }
 
 async function describeLeader(trial: Trial): Promise<string> {

@@ -206,6 +206,7 @@ it.concurrent('distinguishes a client that confuses values, unconnected nodes, a
   expect(result.valid).toBe('invalid');
   expect(listProblems(result)).toEqual([
     expect.stringMatching(/^cas from 1 to 2 when the value is 1.*does not know/),
+    expect.stringMatching(/^cas from null to 1.*each such cas fails/),
     expect.stringMatching(/^write 7341 through n1, then read through n2.*did not return the value/),
     expect.stringMatching(/^cut all links.*--nemesis kill/),
     expect.stringMatching(/^write, kill all nodes.*as a violation/),

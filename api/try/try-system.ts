@@ -1,7 +1,7 @@
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { isRootUser } from '../../core/host/platform.ts';
 import { formatRoles } from '../../core/system/roles.ts';
@@ -18,7 +18,10 @@ import { plural } from '../../reports/format.ts';
 import { getDefaultNodes } from '../../core/system/system.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import { buildWithProgress } from '../plan/program.ts';
-import { parseSetting, resolveSettings } from '../plan/settings.ts';
+import type { TestFlags } from '../plan/options.ts';
+import { overrideFlags } from '../plan/resolve-test.ts';
+import { listTestSettings } from '../plan/session-plan.ts';
+import { resolveSettings } from '../plan/settings.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { withLocalFallback } from '../run/local-fallback.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
@@ -77,15 +80,27 @@ export interface TryResult {
  * environment.
  */
 export async function trySystem(call: TryOptions): Promise<TryResult> {
-  return withLocalFallback(call, (chooseWorld) => tryInWorld(call, chooseWorld));
+  return tryConfigured(call, {});
 }
 
-async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<TryResult> {
+/** Like `trySystem`, with the options of a project's configuration, which those of the call override. */
+export async function tryConfigured(call: TryOptions, configured: TestFlags): Promise<TryResult> {
+  const { nodes, timeout, set } = call;
+  const flags = overrideFlags(configured, { nodes, timeout, set });
+  const merged = { ...call, nodes: flags.nodes, timeout: flags.timeout };
+  return withLocalFallback(call, (chooseWorld) => tryInWorld(merged, flags, chooseWorld));
+}
+
+async function tryInWorld(
+  call: TryOptions,
+  flags: TestFlags,
+  chooseWorld: WorldChooser,
+): Promise<TryResult> {
   const { system: given, signal, onProgress, onNote, ...rest } = call;
   const options = validateOptions(tryOptions, rest);
   const system = await findSystem(given);
   const timeoutMs = parseDuration(options.timeout, '--timeout');
-  const settings = resolveSettings(system, (options.set ?? []).map(parseSetting));
+  const settings = resolveSettings(system, listTestSettings(system, flags));
   assertUnmasked(settings);
   assertWorldSupported(system, guessWorld(options.world, system));
   const nodes = options.nodes ?? getDefaultNodes(system);
@@ -114,9 +129,7 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
   }
   assertValidSettings(system, settings, nodes);
   const { world, why, worldFallback } = await chooseWorld(options.world, system, options);
-  onNote?.(
-    `dtest try · ${system.name} · ${formatWorld(world.name)} (${why}) · ${plural(nodes, 'node')}`,
-  );
+  onNote?.(`dtest try · ${system.name} · ${world.name} (${why}) · ${plural(nodes, 'node')}`);
   if (roles !== undefined) onNote?.(`roles: ${formatRoles(roles)}`);
   for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
@@ -130,6 +143,7 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
       world,
       nodes,
       settings,
+      flags,
       timeoutMs,
       workDir,
       hasOnlyScenarios: scenarios.length > 0 && common.workloads.length === 0,

@@ -39,7 +39,7 @@ import { http } from ${JSON.stringify(join(root, 'systems/custom/clients/http-re
 const pids = ${JSON.stringify(pids)};
 export default {
   name: 'staging',
-  at: ${JSON.stringify(at)},
+  addresses: ${JSON.stringify(at)},
   pause: ({ name }) => process.kill(pids[name], 'SIGSTOP'),
   resume: ({ name }) => process.kill(pids[name], 'SIGCONT'),
   cut: (links) => writeFileSync(${JSON.stringify(join(directory, 'cut'))}, String(links.length)),

@@ -1,4 +1,4 @@
-import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import { nodeIds } from '../../core/cluster/node-id.ts';
 import { type SettingSpec, type Settings, defaultOf } from '../../core/options/settings.ts';
 import { type StatementRoute, clientCaller } from '../../core/system/statement.ts';
@@ -17,9 +17,9 @@ import { NeedsLinux, needsLinux, whyNoContainer } from './needs-linux.ts';
 /** Why a system cannot run in a world, as a clause; null if it can. */
 export function whyWorldUnsupported(system: System, world: WorldName): string | null {
   if (system.existing !== undefined) {
-    return world === 'there' ? null : 'it is an existing cluster (its file has `addresses`)';
+    return world === 'existing' ? null : 'it is an existing cluster (its file has `addresses`)';
   }
-  if (world === 'there') return 'dtest has to start it: its file has no `addresses`';
+  if (world === 'existing') return 'dtest has to start it: its file has no `addresses`';
   if (world === 'kubernetes' && system.kubernetes === undefined) {
     return 'it needs a system file with `kubernetes: { manifest, nodes }`';
   }
@@ -52,7 +52,7 @@ export async function whyNotSimulatedByCommand(system: System): Promise<string |
 export function assertWorldSupported(system: System, world: WorldName): void {
   const reason = whyWorldUnsupported(system, world);
   if (reason === null) return;
-  const message = `the system "${system.name}" cannot run in --world ${formatWorld(world)}: ${reason}`;
+  const message = `the system "${system.name}" cannot run in --world ${world}: ${reason}`;
   throw world === 'sim' && needsLinux(system)
     ? new NeedsLinux(message, system)
     : new UsageError(message);

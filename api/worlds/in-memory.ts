@@ -2,6 +2,7 @@ import type { WorldName } from '../../core/cluster/cluster.ts';
 import { listDeclaredClasses } from '../../core/faults/fault-action.ts';
 import { isHandover } from '../../core/faults/handover.ts';
 import type { System } from '../../core/system/system.ts';
+import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
 import { faultsInAll } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
 
@@ -31,8 +32,13 @@ export function whyFaultErasesMemory({ traits, extensions }: System, fault: stri
     : null;
 }
 
-/** Returns a phrase for "not tried" with the faults that `inMemory` has turned off, or none. */
-export function describeErasingFaults(system: System, world: WorldName): readonly string[] {
-  const kinds = faultsInAll[world].filter((kind) => whyFaultErasesMemory(system, kind) !== null);
-  return kinds.length === 0 ? [] : [`${kinds.join(', ')} (the system declares \`inMemory\`)`];
+/** Returns an entry for "not tried" with the faults that `inMemory` has turned off, or none. */
+export function describeErasingFaults(system: System, world: WorldName): readonly RecordEntry[] {
+  // Every run lists a missing kill itself, with its remedy.
+  const kinds = faultsInAll[world].filter(
+    (kind) => kind !== 'kill' && whyFaultErasesMemory(system, kind) !== null,
+  );
+  return kinds.length === 0
+    ? []
+    : [createUntried(kinds.join(', '), 'the system declares `inMemory`')];
 }

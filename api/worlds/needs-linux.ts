@@ -42,9 +42,9 @@ export function chooseImage(system: System): ImageSpec {
   // A Go program is static, and its own image often lacks even a shell.
   if (!hasNativePrograms(system)) return standardImages.node;
   if (system.launch.image.kind !== 'host') return system.launch.image;
-  const others = listNativeNodes(system).filter(
-    (program) => program !== 'node' && program !== process.execPath,
-  );
+  const others = listNativeCommands(system)
+    .map(([program = '']) => program)
+    .filter((program) => program !== 'node' && program !== process.execPath);
   const other = others.find((program) => !pythonCommands.includes(program));
   if (other === undefined) return others.length === 0 ? standardImages.node : standardImages.python;
   throw new UsageError(
@@ -57,11 +57,11 @@ export function chooseImage(system: System): ImageSpec {
 export function hasNativePrograms(system: System): boolean {
   const { launch, traits } = system;
   const hasNativeClient = traits?.hasClientProcesses === true && launch.goClient === undefined;
-  return hasNativeClient || listNativeNodes(system).length > 0;
+  return hasNativeClient || listNativeCommands(system).length > 0;
 }
 
-/** Lists the first word of the command of each node that dtest does not build. */
-function listNativeNodes(system: System): string[] {
+/** Lists the command of each node that dtest does not build. */
+export function listNativeCommands(system: System): (readonly string[])[] {
   const { launch, traits } = system;
   const settings: Record<string, string> = {};
   for (const spec of system.settings) settings[spec.name] = defaultOf(spec, settings);
@@ -69,7 +69,7 @@ function listNativeNodes(system: System): string[] {
     (traits?.roles === undefined ? launch.go : launch.goByNode?.get(id)) !== undefined;
   return configureNodes(launch, nodeIds(getDefaultNodes(system)), settings)
     .filter(({ id }) => !isBuilt(id))
-    .map((config) => launch.command(config, settings)[0] ?? '');
+    .map((config) => launch.command(config, settings));
 }
 
 /** Why the container cannot be started for a system, as a clause; null if it can. */

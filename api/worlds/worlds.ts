@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { KubernetesOptions } from '../../core/system/kubernetes.ts';
 import type { System } from '../../core/system/system.ts';
 import { UsageError } from '../../core/failure.ts';
@@ -12,7 +12,7 @@ import { runAfterExit } from '../../core/host/watchdog.ts';
 const loaders: Readonly<Record<string, (options: KubernetesOptions) => Promise<World>>> = {
   docker: async () => withWatchdog((await import('../../docker/index.ts')).docker),
   local: async () => withWatchdog((await import('../../worlds/local/index.ts')).local),
-  there: async () => (await import('../../worlds/existing/index.ts')).existingWorld,
+  existing: async () => (await import('../../worlds/existing/index.ts')).existingWorld,
   sim: async () => (await import('../../worlds/simulator/index.ts')).createSimulatedWorld(),
   kubernetes: async (options) =>
     (await import('../../worlds/kubernetes/world.ts')).createKubernetesWorld(
@@ -57,9 +57,7 @@ export const worldNames = Object.keys(loaders) as readonly WorldName[];
 export async function loadWorld(name: string, options: KubernetesOptions = {}): Promise<World> {
   const load = loaders[name];
   if (load === undefined) {
-    throw new UsageError(
-      `expected a world: auto, ${worldNames.map(formatWorld).join(', ')}; got "${name}"`,
-    );
+    throw new UsageError(`expected a world: auto, ${worldNames.join(', ')}; got "${name}"`);
   }
   return load(options);
 }
@@ -92,7 +90,7 @@ export async function chooseWorld(
   const unsupportedReason = (world: WorldName): string | null =>
     system === undefined ? null : whyWorldUnsupported(system, world);
   if (name === 'auto' && system?.existing !== undefined) {
-    return { world: await loadWorld('there'), why: 'already running' };
+    return { world: await loadWorld('existing'), why: 'already running' };
   }
   if (name !== 'auto') {
     const world = await loadWorld(name, options);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { chooseNextRate, findBestRate } from './slo-search.ts';
 
@@ -14,8 +14,8 @@ function search(limit: number, firstRate: number, maxTries = 40) {
   return { best: findBestRate(outcomes), tried };
 }
 
-it('finds the highest rate within five percent from any starting rate', () => {
-  fc.assert(
+it('finds the highest rate within five percent from any starting rate', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 40, max: 1e6 }),
       fc.integer({ min: 1, max: 1e5 }),

@@ -6,8 +6,6 @@ import { type Latencies, decodeLatencies } from '../../reports/benchmark/latenci
 import { quantiles } from './metrics.ts';
 import type { Rounds, Side } from './sides.ts';
 import { decideBench } from '../analysis/conditions.ts';
-import { parseDuration } from '../../api/durations.ts';
-import { benchOptions } from '../run/options.ts';
 
 export interface BenchSideOptions {
   readonly label: string;
@@ -25,7 +23,6 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
   const rounds = bench.rounds.filter(({ cell }) => cellIds.has(cell));
   const failures = (bench.failures ?? []).filter(({ cell }) => cellIds.has(cell));
   const lastRound = Math.max(0, ...bench.rounds.map(({ round }) => round));
-  const timeoutMs = findTimeoutMs(bench);
   return {
     label,
     paths: [path],
@@ -36,7 +33,7 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
     isSearch: bench.objectives.length > 0,
     cells: cells.map((cell) => {
       const own = rounds.filter((round) => round.cell === cell.id);
-      const measured = new Map(own.map((round) => [round.round, measureRound(round, timeoutMs)]));
+      const measured = new Map(own.map((round) => [round.round, measureRound(round)]));
       return {
         name: subject === undefined ? cell.id : conditionsOf(cell),
         label: (named ? describeSubjectCell : describeCell)(cell, bench.cells),
@@ -98,13 +95,13 @@ interface MeasuredRound {
   readonly lowerBounds: readonly string[];
 }
 
-function measureRound(round: BenchRound, timeoutMs: number | undefined): MeasuredRound {
+function measureRound(round: BenchRound): MeasuredRound {
   const { counts, measuredMs, costs, serverCpuPerOperationUs: cpuUs = null } = round;
-  const all = decodeLatencies([round], { timeoutMs });
+  const all = decodeLatencies([round]);
   const percentiles = [
     ...listPercentiles(all, '', { ...quantiles, max: 100 }),
     ...Object.keys({ ...round.latencies, ...round.timeouts }).flatMap((kind) =>
-      listPercentiles(decodeLatencies([round], { kind, timeoutMs }), `${kind}.`, quantiles),
+      listPercentiles(decodeLatencies([round], { kind }), `${kind}.`, quantiles),
     ),
   ];
   const metrics = {
@@ -134,16 +131,6 @@ function listPercentiles(
       isLowerBound: valueMs >= latencies.lowerBoundFromMs,
     };
   });
-}
-
-/** An older benchmark has its timeout only in its command, which leaves out the default. */
-function findTimeoutMs({ command }: Bench): number | undefined {
-  const [, text = benchOptions.timeout.default] = / --timeout (\S+)/u.exec(command) ?? [];
-  try {
-    return parseDuration(text, '--timeout');
-  } catch {
-    return undefined;
-  }
 }
 
 /** A round that never recovered from a fault has no recovery time; `collectCaveats` reports it. */

@@ -1,5 +1,5 @@
 import type { Validity } from '../../core/verdict/verdict.ts';
-import type { Comparison, GateOutcome } from '../../reports/comparison/comparison.ts';
+import type { Comparison, GateOutcome } from '../../core/run/comparison.ts';
 import { listComparisonHeadlines } from '../../reports/comparison/headlines.ts';
 import { adviseOnLimit, formatRoundsNeeded } from '../../reports/comparison/format.ts';
 import { plural } from '../../reports/format.ts';
@@ -18,8 +18,6 @@ export interface ComparisonCriteria {
   /** Metrics to compare, in addition to those of the gates. If empty, the default metrics are used. */
   readonly metrics: readonly string[];
   readonly marginPercent?: number | undefined;
-  /** Whether an inconclusive gate changes the exit code. */
-  readonly failInconclusive?: boolean | undefined;
 }
 
 export interface ComparisonRequest extends ComparisonCriteria {
@@ -63,7 +61,7 @@ export function buildComparison(request: ComparisonRequest): Comparison {
     ...candidates.flatMap((side) => listCellWarnings(baseline, side)),
   ];
   const comparison = {
-    schema: 1,
+    schema: 2,
     kind,
     things: sides.map(({ cells: _, lacksRounds: _lacks, isSearch: _isSearch, ...thing }) => thing),
     basis: basis.description,
@@ -74,7 +72,9 @@ export function buildComparison(request: ComparisonRequest): Comparison {
     gates: outcomes,
     warnings,
   } as const;
-  if (gates.length > 0) return { ...comparison, ...decideGates(comparison, request) };
+  if (gates.length > 0) return { ...comparison, ...decideGates(comparison) };
+  const unsound = rejectSide(comparison, 'invalid') ?? rejectSide(comparison, 'unknown');
+  if (unsound !== undefined) return { ...comparison, ...unsound };
   const [first] = listComparisonHeadlines(comparison);
   const reason = first?.sentence ?? 'no metric was measured in both';
   return { ...comparison, reason, exitCode: exitCodes.valid };
@@ -90,42 +90,39 @@ function listGaps(baseline: Side, candidate: Side): readonly string[] {
   ];
 }
 
-/**
- * Decides a comparison with gates. An invalid candidate fails however fast it is, and a gate without
- * data must not look like a pass.
- */
-function decideGates(
-  { kind, things, rows, gates }: Pick<Comparison, 'kind' | 'things' | 'rows' | 'gates'>,
-  { failInconclusive = false }: ComparisonCriteria,
-): Outcome {
-  const findCandidate = (wanted: Validity) => things.slice(1).find(({ valid }) => valid === wanted);
+/** The speed of a system that may give wrong answers means nothing, so no comparison is better than its sides. */
+function rejectSide(
+  { things }: Pick<Comparison, 'things'>,
+  validity: Exclude<Validity, 'valid'>,
+): Outcome | undefined {
+  const side = things.findLast(({ valid }) => valid === validity);
+  if (side === undefined) return undefined;
+  const problem = validity === 'invalid' ? 'is invalid' : 'has no verdict';
+  return {
+    exitCode: exitCodes[validity],
+    reason: `${side.label} ${problem}, so its metrics do not count`,
+  };
+}
+
+/** Decides a comparison with gates. It passes only if the intervals rule out every regression. */
+function decideGates(comparison: Pick<Comparison, 'kind' | 'things' | 'rows' | 'gates'>): Outcome {
+  const { kind, rows, gates } = comparison;
   const describe = (some: readonly GateOutcome[], what: string): string =>
     `${plural(some.length, 'gate')} ${what}: ${some.map(({ text }) => text).join(', ')}`;
-  const invalid = findCandidate('invalid');
-  if (invalid !== undefined) {
-    return {
-      exitCode: exitCodes.invalid,
-      reason: `${invalid.label} is invalid, so it passes no gate`,
-    };
-  }
+  const invalid = rejectSide(comparison, 'invalid');
+  if (invalid !== undefined) return invalid;
   const missed = gates.filter(({ outcome }) => outcome === 'missed');
   if (missed.length > 0)
     return { exitCode: exitCodes.thresholdMissed, reason: describe(missed, 'missed') };
   const empty = gates.filter(({ outcome }) => outcome === 'nothing to judge');
   if (empty.length > 0)
     return { exitCode: exitCodes.unknown, reason: describe(empty, 'without data') };
-  const unknown = findCandidate('unknown');
-  if (unknown !== undefined && failInconclusive) {
-    return {
-      exitCode: exitCodes.unknown,
-      reason: `${unknown.label} has no verdict, so it passes no gate`,
-    };
-  }
+  const unknown = rejectSide(comparison, 'unknown');
+  if (unknown !== undefined) return unknown;
   const open = gates.filter(({ isInconclusive }) => isInconclusive);
   if (open.length === 0) return { exitCode: exitCodes.valid, reason: describe(gates, 'met') };
   const advice = open.some(({ isGeneratorLimited }) => isGeneratorLimited)
     ? `dtest itself was the bottleneck; ${adviseOnLimit(rows)}`
     : formatRoundsNeeded(open, kind);
-  const exitCode = failInconclusive ? exitCodes.unknown : exitCodes.valid;
-  return { exitCode, reason: `${describe(open, 'inconclusive')}; ${advice}` };
+  return { exitCode: exitCodes.unknown, reason: `${describe(open, 'inconclusive')}; ${advice}` };
 }

@@ -139,25 +139,24 @@ describe('a comparison of benchmarks', () => {
     );
   });
 
-  it('exits with 2 on an inconclusive gate only on request', () => {
+  it('exits with 2 on an inconclusive gate', () => {
     const criteria = { gates: parseGates('throughput<-5%'), metrics: [] };
-    const lenient = compareBenches(pair({ noise: 0.15 }), criteria);
-    expect(lenient.reason).toContain('1 gate inconclusive');
-    expect([lenient.exitCode, chooseTone(lenient)]).toEqual([0, 'unknown']);
-    const strict = { ...criteria, failInconclusive: true };
-    expect(compareBenches(pair({ noise: 0.15 }), strict).exitCode).toBe(2);
-    expect(compareBenches(pair({ noise: 0.005 }), strict).exitCode).toBe(0);
+    const noisy = compareBenches(pair({ noise: 0.15 }), criteria);
+    expect(noisy.reason).toContain('1 gate inconclusive');
+    expect([noisy.exitCode, chooseTone(noisy)]).toEqual([2, 'unknown']);
+    expect(compareBenches(pair({ noise: 0.005 }), criteria).exitCode).toBe(0);
   });
 
-  it('treats a gate on unchecked rounds as inconclusive', () => {
+  it('is inconclusive on unchecked rounds, with or without a gate', () => {
     const [saved] = pair({ noise: 0.005 });
     const verdict = { valid: 'unknown', reason: 'not checked' } as const;
     const bench = {
       ...saved.bench,
       rounds: saved.bench.rounds.map((round) => ({ ...round, verdict })),
     };
-    const strict = { gates: parseGates('throughput<-5%'), metrics: [], failInconclusive: true };
-    expect(compareBenches([{ ...saved, bench }], strict).exitCode).toBe(2);
+    const gated = { gates: parseGates('throughput<-5%'), metrics: [] };
+    expect(compareBenches([{ ...saved, bench }], gated).exitCode).toBe(2);
+    expect(compareBenches([{ ...saved, bench }], none).exitCode).toBe(2);
   });
 
   it('keeps cells that the load generator limited out of the headline', () => {
@@ -207,7 +206,7 @@ describe('a comparison of benchmarks', () => {
     expect(rows.map(({ outcome }) => outcome)).toEqual(['inconclusive', 'inconclusive']);
     expect(reason).toBe('In throughput over 2 cells, paxos (0.68×) is slower than raft');
     const gated = compareBenches(noisy, { ...none, gates: parseGates('throughput<-5%') });
-    expect(gated).toMatchObject({ exitCode: 0, gates: [{ isInconclusive: true }] });
+    expect(gated).toMatchObject({ exitCode: 2, gates: [{ isInconclusive: true }] });
   });
 
   it('gains no confidence from a cell that repeats another', () => {

@@ -1,5 +1,5 @@
 import type { Bench } from '../../core/run/bench.ts';
-import type { Comparison } from '../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { benchToSide, listSubjects, getCellKey, hasSeveralSubjects } from './bench-side.ts';
 import type { Basis } from './compare-sides.ts';
 import {

@@ -1,5 +1,5 @@
 import type { PlannedFault, Run, RunStats } from '../../core/run/run.ts';
-import type { Comparison } from '../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import type { Basis } from './compare-sides.ts';
 import { type ComparisonCriteria, buildComparison } from './build-comparison.ts';
 import { isRatio } from './metrics.ts';

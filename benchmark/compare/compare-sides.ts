@@ -1,4 +1,4 @@
-import type { ComparedMetric } from '../../reports/comparison/comparison.ts';
+import type { ComparedMetric } from '../../core/run/comparison.ts';
 import { plural } from '../../reports/format.ts';
 import {
   type Interval,

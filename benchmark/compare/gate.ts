@@ -1,4 +1,4 @@
-import type { ComparedMetric, GateOutcome } from '../../reports/comparison/comparison.ts';
+import type { ComparedMetric, GateOutcome } from '../../core/run/comparison.ts';
 import { formatChange } from '../../reports/comparison/format.ts';
 import type { AnalyzedMetric } from './compare-sides.ts';
 import { formatMetricNames, findMetric } from './metrics.ts';

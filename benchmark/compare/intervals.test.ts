@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rngOf } from '../../core/math/rng.ts';
 import { sampleNormal } from './testing/normal.ts';
@@ -12,12 +12,12 @@ function measured(part: Partial<MetricSamples>): MetricSamples {
 }
 
 describe('confidence intervals over rounds', () => {
-  it('contain the estimate, and invert when the sides are swapped', () => {
+  it('contain the estimate, and invert when the sides are swapped', async () => {
     const samples = fc.array(fc.double({ min: 1, max: 1e6, noNaN: true }), {
       minLength: minRounds,
       maxLength: 12,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(samples, samples, (baseline, candidate) => {
         const [there] = computeIntervals([measured({ baseline, candidate })], alpha);
         const [back] = computeIntervals(

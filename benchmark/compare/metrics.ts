@@ -1,4 +1,4 @@
-import type { MetricUnit } from '../../reports/comparison/comparison.ts';
+import type { MetricUnit } from '../../core/run/comparison.ts';
 
 /** The definition of a metric. */
 export interface MetricSpec {

@@ -1,4 +1,4 @@
-import type { Change, ComparedMetric, MetricVerdict } from '../../reports/comparison/comparison.ts';
+import type { Change, ComparedMetric, MetricVerdict } from '../../core/run/comparison.ts';
 import type { Interval } from './intervals.ts';
 import type { MetricSpec } from './metrics.ts';
 

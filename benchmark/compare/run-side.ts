@@ -26,7 +26,7 @@ export interface ComparedPeriod {
 
 /**
  * Chooses the periods without and under faults, as far as all runs have them. If they share neither,
- * each run is represented by its last one. With an older result, only whole runs are comparable.
+ * each run is represented by its last one. If a run has no periods, only whole runs are comparable.
  */
 export function choosePeriods(runs: readonly Run[]): ComparedPeriod[] {
   const all = runs.map(({ results }) => results.stats);
@@ -80,7 +80,7 @@ function isUnfinished({ results: { verdict } }: Run): boolean {
   );
 }
 
-/** An older run saved only the latencies of its successes, but its history has the timeouts. */
+/** If the times of its timeouts were not recorded, a run still has them in its history. */
 function includeTimeouts(run: Run, period: Period): Period {
   if (period.withTimeouts !== undefined || period.reasons?.timeout === undefined) return period;
   const [{ byOp, withTimeouts }] = measureParts(run, period, (ranges) => [ranges]) as [PeriodStats];

@@ -1,4 +1,4 @@
-import type { ComparedResult } from '../../reports/comparison/comparison.ts';
+import type { ComparedResult } from '../../core/run/comparison.ts';
 
 /** The values of each metric by round. `null` means that the round did not measure it. */
 export type Rounds = Readonly<Record<string, readonly (number | null)[]>>;

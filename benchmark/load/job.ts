@@ -27,7 +27,9 @@ export interface LoadJob {
   readonly valueBytes: number;
   /** The prefix of every key, in a cluster that may hold other data. */
   readonly keyPrefix?: string | undefined;
-  /** Whether clients send integers instead of strings. Default: false. */
+  /** The key that a custom system gets for the generator's key 0. Default: 0. */
+  readonly firstKey?: number;
+  /** Whether clients send integers as values, instead of strings. Default: false. */
   readonly hasIntegerValues?: boolean;
   readonly timeoutMs: number;
   readonly seed: number;

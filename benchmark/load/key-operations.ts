@@ -1,3 +1,4 @@
+import type { Mix } from '../../core/run/bench.ts';
 import type { Driver } from '../../core/system/system.ts';
 
 interface HasOperations {
@@ -15,4 +16,9 @@ export function isHashTable({ driver: { operations } }: HasOperations): boolean 
 /** Returns the system's operation names for reading and writing a key. */
 export function keyOperationsOf(system: HasOperations): readonly [read: string, write: string] {
   return isHashTable(system) ? ['get', 'put'] : ['read', 'write'];
+}
+
+/** Whether the load has scans, and the client has a request for them. Otherwise a scan is a sequence of reads. */
+export function sendsScans({ driver }: HasOperations, { shares }: Mix): boolean {
+  return 'scan' in shares && driver.operations.includes('scan');
 }

@@ -8,8 +8,8 @@ export interface MixEntry extends Mix {
 
 /**
  * The core workloads of YCSB (Cooper et al., "Benchmarking cloud serving systems with YCSB", SoCC
- * 2010, section 4), adapted to a key-value store. A record is one value rather than ten fields. A
- * scan is a sequence of reads of consecutive keys, measured as one operation. A modify is a read
+ * 2010, section 4), adapted to a key-value store. A record is one value rather than ten fields. If the
+ * client has no scan, a sequence of reads of consecutive keys takes its place. A modify is a read
  * followed by a write of the same key, which is not atomic in YCSB either.
  */
 export const mixes: readonly MixEntry[] = [
@@ -21,7 +21,7 @@ export const mixes: readonly MixEntry[] = [
   { name: 'ycsb-c', distribution: 'zipf', shares: { read: 1 } },
   // Read latest: 95 % reads of new keys, 5 % inserts.
   { name: 'ycsb-d', distribution: 'latest', shares: { read: 0.95, insert: 0.05 } },
-  // Short ranges: 95 % scans of up to 100 keys, as sequential reads; 5 % inserts.
+  // Short ranges: 95 % scans of up to 100 keys; 5 % inserts.
   { name: 'ycsb-e', distribution: 'zipf', shares: { scan: 0.95, insert: 0.05 } },
   // Read, modify, write: half reads, half a read and then a write of the same key.
   { name: 'ycsb-f', distribution: 'zipf', shares: { read: 0.5, modify: 0.5 } },

@@ -9,11 +9,14 @@ import { createValueCodec } from './values.ts';
 const value = createValueCodec(20).textOf(41);
 
 it.each([
-  [{ keyPrefix: 'run-' }, { key: 'run-k0', value }],
-  [{ hasIntegerValues: true }, { key: 1, value: 42 }],
+  [{ keyPrefix: 'run-' }, { key: 'run-0', value }],
+  [
+    { firstKey: 500, hasIntegerValues: true },
+    { key: 500, value: 42 },
+  ],
   [
     { keyPrefix: 'run-', hasIntegerValues: true },
-    { key: 'run-1', value: 42 },
+    { key: 'run-0', value: 42 },
   ],
 ])('with %j, a client sends %j and translates the response back', async (job, expected) => {
   const sent: Op[] = [];

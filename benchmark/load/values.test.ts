@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { minValueBytes, createValueCodec } from './values.ts';
 
 const numbers = fc.oneof(fc.nat(), fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER }));
 const sizes = fc.integer({ min: minValueBytes, max: 2000 });
 
-it('a value has the requested size and decodes to its number', () => {
-  fc.assert(
+it('a value has the requested size and decodes to its number', async () => {
+  await fc.assert(
     fc.property(sizes, numbers, (bytes, number) => {
       const { textOf, numberOf } = createValueCodec(bytes);
       const text = textOf(number);
@@ -16,8 +16,8 @@ it('a value has the requested size and decodes to its number', () => {
   );
 });
 
-it('changing any byte makes a value unknown or a different number', () => {
-  fc.assert(
+it('changing any byte makes a value unknown or a different number', async () => {
+  await fc.assert(
     fc.property(sizes, numbers, fc.nat(), (bytes, number, place) => {
       const { textOf, numberOf } = createValueCodec(bytes);
       const text = textOf(number);

@@ -6,6 +6,15 @@ export interface ValueCodec {
   readonly numberOf: (text: string) => number;
 }
 
+/** Returns the generator's name for a key. */
+export function keyTextOf(key: number): string {
+  return `k${key}`;
+}
+
+export function keyNumberOf(text: string): number {
+  return Number(text.slice(1));
+}
+
 /** Enough for 2^53 in base 36 and the separator. */
 export const minValueBytes = 12;
 

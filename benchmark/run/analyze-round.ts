@@ -13,15 +13,17 @@ import { encodeLatencies, measurePeriod } from '../load/metrics/measurement.ts';
 import { listSuccessTimes, buildWindows } from '../load/metrics/windows.ts';
 import type { LoadOutput } from '../load/generator.ts';
 import type { System } from '../../core/system/system.ts';
-import { type RoundVerdict, checkColumns } from '../load/check/check-columns.ts';
-import { checkHashTable } from '../load/check/check-hash-table.ts';
-import { isHashTable } from '../load/key-operations.ts';
+import {
+  type RoundVerdict,
+  type WeakerGuarantee,
+  checkColumns,
+} from '../load/check/check-columns.ts';
 import { type InjectedFault, measureFaultCost } from '../analysis/fault-cost.ts';
 import { detectWarmUpMs } from '../analysis/warm-up.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { decideRound } from './conditions.ts';
 import type { CpuUsage } from './server-cpu.ts';
-import type { NodeFindings } from './node-findings.ts';
+import type { NodeFacts } from '../../runner/cluster-watch.ts';
 
 /** The raw record of a round. Times are nanoseconds on the round's clock. */
 export interface RoundRecord {
@@ -30,7 +32,7 @@ export interface RoundRecord {
   readonly cpuUsage: CpuUsage | null;
   readonly network?: Omit<RoundNetwork, 'clientRegions'> | undefined;
   readonly events: readonly FaultEvent[];
-  readonly findings: NodeFindings;
+  readonly findings: NodeFacts;
   /** Start of the load. */
   readonly fromNs: number;
   readonly roundMs: number;
@@ -44,6 +46,7 @@ export interface AnalyzeRoundOptions extends RoundRecord {
   readonly timeoutMs: number;
   /** Whether the journal was on. */
   readonly isChecked: boolean;
+  readonly weakerGuarantee: WeakerGuarantee | undefined;
   readonly hasIntegerValues: boolean;
   readonly signal: AbortSignal;
 }
@@ -131,14 +134,13 @@ function measureRegions(
 }
 
 async function checkHistory({
-  system,
+  weakerGuarantee,
   isChecked,
   generated,
   signal,
 }: AnalyzeRoundOptions): Promise<RoundVerdict> {
   if (!isChecked) return { valid: 'unknown', reason: 'not checked: --journal off' };
-  const check = isHashTable(system) ? checkHashTable : checkColumns;
-  return await check(generated.columns, signal);
+  return await checkColumns(generated.columns, signal, weakerGuarantee);
 }
 
 /** Lists the injected faults with their start and end times. */

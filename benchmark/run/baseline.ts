@@ -7,7 +7,7 @@ import {
   describeSharedParameters,
   describeSubjectCell,
 } from '../../reports/benchmark/cell-labels.ts';
-import type { Comparison } from '../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { renderComparisonPage } from '../../reports/comparison/page.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
 import { compareSources } from '../compare/command/compare.ts';

@@ -10,7 +10,7 @@ import type { Json } from '../../core/json.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import type { World } from '../../core/cluster/world.ts';
 import { warmUpRule } from '../analysis/warm-up.ts';
-import type { Comparison } from '../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { benchFile, writeJson } from '../../results/run-directory.ts';
 import type { Pinner } from './pinner.ts';
 import type { BenchProgress } from './progress.ts';
@@ -66,7 +66,7 @@ export function buildBench(context: BenchContext, state: BenchState): Bench {
   const { name, startedAt, command, request, facts } = context;
   const { cells, rounds, objectives, failures, clusters } = state;
   return maskData({
-    schema: 1,
+    schema: 2,
     name,
     startedAt,
     command,

@@ -123,9 +123,7 @@ describe('bench', () => {
   });
 
   it('does not call a round valid in which no read succeeded', async () => {
-    const { rounds } = await benchLocalMap(
-      `key > 1e9 || key.length > 9 ? values.get(key) : fail()`,
-    );
+    const { rounds } = await benchLocalMap(`values.size === 1 ? values.get(key) : fail()`);
     expect(rounds[0]?.verdict).toMatchObject({ valid: 'unknown' });
     expect(rounds[0]?.verdict.reason).toContain('no read succeeded');
   });

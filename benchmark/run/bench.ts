@@ -1,3 +1,4 @@
+import { claimDirectory } from '../../api/directory-owner.ts';
 import { randomUUID } from 'node:crypto';
 import { cpus, totalmem } from 'node:os';
 import { formatArguments } from '../../api/options/arguments.ts';
@@ -8,16 +9,17 @@ import { sameData } from '../../core/collections/same-data.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
 import { decideBench } from '../analysis/conditions.ts';
 import { createLoadGenerator } from '../load/generator.ts';
-import type { Comparison } from '../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
 import { type RunDirectory, createRunDirectory } from '../../results/run-directory.ts';
 import { describeCommit } from '../../api/saved-data/project.ts';
 import { describeMachine } from '../../api/machine-facts.ts';
 import { validateOptions } from '../../api/options/accept.ts';
 import type { Given } from '../../core/options/option.ts';
+import type { TestFlags } from '../../api/plan/options.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { withLocalFallback } from '../../api/run/local-fallback.ts';
-import { BrokenOff } from '../../api/run/saved-run.ts';
+import { RunAborted } from '../../api/run/saved-run.ts';
 import type { WorldChooser } from '../../api/worlds/worlds.ts';
 import { removeLeftovers } from '../../api/worlds/clean-worlds.ts';
 import { type Baseline, openBaseline } from './baseline.ts';
@@ -60,13 +62,29 @@ export interface BenchResult extends Bench {
  * or nothing can be measured; consistency violations are reported in the result.
  */
 export async function bench(call: BenchOptions = {}): Promise<BenchResult> {
-  return withLocalFallback(call, (chooseWorld) => benchInWorld(call, chooseWorld));
+  return benchConfigured(call, {});
 }
 
-async function benchInWorld(call: BenchOptions, chooseWorld: WorldChooser): Promise<BenchResult> {
+/** Like `bench`, with the options of a project's configuration, which those of the call override. */
+export async function benchConfigured(
+  call: BenchOptions,
+  configured: TestFlags,
+): Promise<BenchResult> {
+  const { nodes = configured.nodes, timeout = configured.timeout } = call;
+  const test = call.set === undefined ? configured : { ...configured, set: undefined };
+  return withLocalFallback(call, (chooseWorld) =>
+    benchInWorld({ ...call, nodes, timeout }, test, chooseWorld),
+  );
+}
+
+async function benchInWorld(
+  call: BenchOptions,
+  test: TestFlags,
+  chooseWorld: WorldChooser,
+): Promise<BenchResult> {
   const { signal = new AbortController().signal, onProgress, onNote, ...given } = call;
   const options = applyPreset(given);
-  const environment = await resolveEnvironment(options, chooseWorld);
+  const environment = await resolveEnvironment(options, test, chooseWorld);
   const { subjects, rounds } = environment.request;
   const cells = listPlannedCells(environment.request);
   const baseline = await openBaseline(options, { subjects: subjects.length, rounds, cells });
@@ -115,6 +133,7 @@ async function measureAll(
   const name = `bench-${nameOf(request)}`;
   const directory = await createRunDirectory(options.store, name, started);
   const { path } = directory;
+  await using _claim = await claimDirectory(path);
   const estimate = estimateDuration(request, world);
   onNote?.(formatHeading(request, { where, estimate, directory: path }));
   const warnings = listWarnings(request);
@@ -158,7 +177,7 @@ async function measureAll(
     journal: options.journal === 'on',
     signal,
   }).catch((cause: unknown) => {
-    throw new BrokenOff(directory, cause, 'benchmark');
+    throw new RunAborted(directory, cause, 'benchmark');
   });
   return { measured, directory };
 }

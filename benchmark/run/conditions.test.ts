@@ -10,7 +10,9 @@ const facts: RoundFacts = {
   latencies: { read: { count: 50 }, write: { count: 40 } },
   shares: { read: 0.5, write: 0.5 },
   history: { valid: 'valid', reason: 'every value had been put', isLinearizable: false },
-  exits: [],
+  crashes: [],
+  serviceExits: [],
+  logWarnings: [],
   logVerdicts: [],
   logGaps: [],
   missedFault: null,
@@ -19,8 +21,13 @@ const facts: RoundFacts = {
 const withoutEvidence: Readonly<Record<string, Partial<RoundFacts>>> = {
   'load-was-served': { counts: { ok: 0, fail: 3, info: 0 }, latencies: {} },
   'history-is-correct': { history: { valid: 'unknown', reason: 'not checked' } },
-  'no-node-crashed': { exits: [createCrash({ status: 'doubt' })] },
+  'no-node-crashed': { crashes: [createCrash({ status: 'doubt' })] },
   'logs-show-no-bug': { logVerdicts: [{ checker: 'logs', valid: 'unknown', summary: 'no log' }] },
+  'services-ran': {
+    serviceExits: [
+      { service: 'mail', code: 1, atNs: 5e8, isOptional: false, hasRestarted: false, log: [] },
+    ],
+  },
   'fault-was-injected': { missedFault: 'pause' },
   'logs-were-read': { logGaps: ['it was deleted'] },
   'every-kind-was-served': { latencies: { write: { count: 90 } } },

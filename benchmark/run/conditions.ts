@@ -1,7 +1,6 @@
 import {
   type Assessment,
   type Condition,
-  adaptCondition,
   decide,
   requireEvidence,
   met,
@@ -9,17 +8,11 @@ import {
   violated,
 } from '../../core/verdict/decision.ts';
 import { listFindings, mergeFindings } from '../../runner/findings/findings.ts';
-import { checkCrashes } from '../../runner/verdict/crashes.ts';
-import {
-  logsShowNoBug,
-  logsWereRead,
-  noNodeCrashed,
-} from '../../runner/verdict/shared-conditions.ts';
+import { type NodeFacts, nodeConditions } from '../../runner/cluster-watch.ts';
 import type { RoundVerdict } from '../load/check/check-columns.ts';
 import type { Measurement } from '../load/metrics/measurement.ts';
-import type { NodeFindings } from './node-findings.ts';
 
-export interface RoundFacts extends NodeFindings, Pick<Measurement, 'counts' | 'commonestError'> {
+export interface RoundFacts extends NodeFacts, Pick<Measurement, 'counts' | 'commonestError'> {
   /** The successes of each kind of operation. */
   readonly latencies: Readonly<Record<string, { readonly count: number }>>;
   /** The intended fraction of each kind of operation. */
@@ -46,8 +39,7 @@ export const roundConditions: readonly Condition<RoundFacts>[] = [
       return valid === 'invalid' ? violated(reason) : notEstablished(reason);
     },
   },
-  adaptCondition(noNodeCrashed, ({ exits }) => checkCrashes(exits)),
-  adaptCondition(logsShowNoBug, ({ logVerdicts }) => logVerdicts),
+  ...nodeConditions,
   {
     // A history without reads is trivially correct.
     id: 'every-kind-was-served',
@@ -66,13 +58,12 @@ export const roundConditions: readonly Condition<RoundFacts>[] = [
       ? []
       : [`the fault "${missedFault}" was not injected before the round ended`],
   ),
-  adaptCondition(logsWereRead, ({ logGaps }) => logGaps),
 ];
 
 export function decideRound(facts: RoundFacts): RoundVerdict {
   const { valid, unmet } = decide(roundConditions, facts);
   const verdict = unmet[0] === undefined ? facts.history : { valid, reason: unmet[0].reason };
-  const checks = [checkCrashes(facts.exits) ?? [], facts.logVerdicts].flat();
+  const checks = nodeConditions.flatMap((condition) => condition.assess(facts).parts ?? []);
   const findings = mergeFindings(checks.flatMap(listFindings));
   return findings.length === 0 ? verdict : { ...verdict, findings };
 }

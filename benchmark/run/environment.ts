@@ -1,4 +1,3 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import type { System } from '../../core/system/system.ts';
 import type { World } from '../../core/cluster/world.ts';
 import { defaultThreadCount } from '../load/generator.ts';
@@ -10,6 +9,7 @@ import {
   isWorldName,
   loadWorld,
 } from '../../api/worlds/worlds.ts';
+import type { TestFlags } from '../../api/plan/options.ts';
 import { isNullSystem } from './null-systems.ts';
 import { omitEmpty } from './number-lists.ts';
 import type { ResolvedBenchOptions } from './options.ts';
@@ -32,16 +32,22 @@ export interface BenchEnvironment {
  */
 export async function resolveEnvironment(
   options: ResolvedBenchOptions,
+  test: TestFlags,
   chooseWorld: WorldChooser,
 ): Promise<BenchEnvironment> {
   const { args: systems, known, custom } = await loadSubjects(omitEmpty(options.systems));
   const named = { ...options, systems };
   const guess = custom === undefined ? 'local' : guessWorld(options.world, custom);
-  const first = parseBenchRequest(named, isWorldName(options.world) ? options.world : guess, known);
+  const first = parseBenchRequest(
+    named,
+    isWorldName(options.world) ? options.world : guess,
+    known,
+    test,
+  );
   const threads = threadsFor(first, options.threads);
   const { world, why, worldFallback } = await worldFor(first, options, custom, chooseWorld);
-  const request = parseBenchRequest({ ...named, seed: first.seed }, world.name, known);
-  return { request, world, where: `${formatWorld(world.name)} (${why})`, worldFallback, threads };
+  const request = parseBenchRequest({ ...named, seed: first.seed }, world.name, known, test);
+  return { request, world, where: `${world.name} (${why})`, worldFallback, threads };
 }
 
 /** No-op systems do not need Docker. */

@@ -14,7 +14,7 @@ export interface Estimate {
 }
 
 /** Approximate time per round to start and stop a cluster. */
-const overheadMs = { docker: 5000, kubernetes: 20_000, local: 1200, sim: 0, there: 500 };
+const overheadMs = { docker: 5000, kubernetes: 20_000, local: 1200, sim: 0, existing: 500 };
 
 /** Approximate time to preload a key. */
 const preloadMsPerKey = 0.15;

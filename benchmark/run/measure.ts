@@ -11,18 +11,18 @@ import { settleAll } from '../../core/concurrent/settle-all.ts';
 import type { NodeStatus, System } from '../../core/system/system.ts';
 import type { LoadOutput } from '../load/generator.ts';
 import type { LoadJob } from '../load/job.ts';
-import { withAdministration } from '../../runner/faults/administrator.ts';
 import type { PlannedRound } from '../analysis/cells.ts';
 import { type Statuses, computeOperationCosts } from '../analysis/node-costs.ts';
 import { minWarmUpFraction } from '../analysis/warm-up.ts';
 import { type FaultLoop, createFaultLoop } from '../../runner/faults/fault-loop.ts';
 import { listFaultWindows } from '../../runner/faults/fault-windows.ts';
-import { readLogs } from '../../runner/logs/read.ts';
+import { type Session, openSession } from '../../runner/session.ts';
 import { observe } from '../../runner/observer.ts';
 import { waitUntilReady } from '../../runner/phases/prepare-cluster.ts';
 import { type Recorder, createRecorder } from '../../runner/recorder.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { writeJson } from '../../results/run-directory.ts';
+import { openWorkDirectory } from '../../api/work-directory.ts';
 import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
 import { faultsFile } from '../../results/op-log/round-history.ts';
@@ -30,10 +30,10 @@ import { type RoundRecord, analyzeRound } from './analyze-round.ts';
 import type { BenchContext } from './bench-state.ts';
 import { listClientPlaces } from '../load/client-places.ts';
 import type { RoundFault } from './fault-choices.ts';
+import { findWeakerGuarantee, planGuarantee } from './guarantee.ts';
 import { placeLeader, watchNetwork } from './round-network.ts';
 import { measureCpuUsage } from './server-cpu.ts';
 import { needsIntegers } from './value-probe.ts';
-import { collectNodeFindings } from './node-findings.ts';
 
 /** The inputs of one round. Its `runId` is unique to its cluster. */
 export interface MeasureContext extends BenchContext {
@@ -42,7 +42,7 @@ export interface MeasureContext extends BenchContext {
   readonly roundMs: number;
   /** Whether the cell's earlier rounds used integers. Undefined before its first round. */
   readonly hasIntegerValues: boolean | undefined;
-  /** Receives the problem and the last log lines while the start is slow. */
+  /** Receives the world's warnings, and the problem and the last log lines while the start is slow. */
   readonly onSlowStart: ((line: string) => void) | undefined;
   /** Receives the facts that the world reports about the cluster. */
   readonly onFacts: (facts: Cluster['facts']) => void;
@@ -62,42 +62,45 @@ export async function measureRound(
 ): Promise<BenchRound> {
   const { directory, system, world, progress, signal } = context;
   const startedAt = new Date().toISOString();
-  const workDir = join(directory, 'work');
+  await using work = await openWorkDirectory(directory, world.name);
   const journalDir = context.journal
     ? join(directory, 'rounds', roundDirectoryName(cell.id, round))
     : null;
-  await mkdir(workDir, { recursive: true });
   if (journalDir !== null) await mkdir(journalDir, { recursive: true });
   try {
     progress.stage('starting');
-    await using started = await world.start({
-      runId: context.runId,
-      owner: ownerMark(),
-      keep: false,
-      directClients: true,
-      nodes: nodeIds(cell.nodes),
-      system,
-      settings: cell.settings,
-      workDir,
+    const plan = {
+      ...planGuarantee(system, context.request.test, {
+        world: cell.world,
+        settings: cell.settings,
+      }),
+      nodes: cell.nodes,
       seed: context.request.seed,
-      signal,
+      ...(cell.geography && { geography: cell.geography }),
+    };
+    const place = { runId: context.runId, owner: ownerMark(), keep: false, workDir: work.path };
+    const needs = {
       ...collectFaultNeeds([fault?.nemesis]),
-      ...(cell.geography && { linkFaults: true, linkImpairments: true, hasDistances: true }),
+      directClients: true,
       needsStreams: fault !== null && isStreamFault(fault.nemesis, fault.planned.variant),
-    });
-    const cluster = withAdministration(started, system, realClock);
+    };
+    const test = { system, world, plan, clock: realClock, cluster: place };
+    await using session = await openSession(test, needs, { signal, onNote: context.onSlowStart });
+    const { cluster } = session;
     assertFaultSupported(fault, cluster);
     context.onFacts(cluster.facts);
-    await prepareCluster(cluster, cell, context);
+    await prepareCluster(session, context);
     if (cell.geography !== undefined) await placeLeader(cluster, system);
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
-    const job = await createJob(cluster, { cell, round, journalDir }, context);
+    const job = await createJob(session, { cell, round, journalDir }, context);
     const { hasIntegerValues = false } = job;
-    const record = await runLoad(cluster, { ...context, cell, job, fault });
+    const { nowNs, ...record } = await runLoad(session, { ...context, cell, job, fault });
+    const nodes = listClientNodes(system, cluster.nodes);
+    const weakerGuarantee = findWeakerGuarantee(plan, { system, job, nodes, nowNs, signal });
     progress.stage('judging');
     const isChecked = context.journal;
     const about = { system, cell, round, startedAt, isChecked, hasIntegerValues, signal };
-    return await analyzeRound({ ...record, ...about, timeoutMs: job.timeoutMs });
+    return await analyzeRound({ ...record, ...about, weakerGuarantee, timeoutMs: job.timeoutMs });
   } catch (error) {
     // Remove the partial journal, so that neither users nor `dtest check` mistake it for a complete
     // round.
@@ -105,42 +108,41 @@ export async function measureRound(
     if (signal.aborted)
       throw new BenchInterruptedError('interrupted by the user', { cause: error });
     throw error;
-  } finally {
-    await system.driver.close?.();
-    await rm(workDir, { recursive: true, force: true });
   }
 }
 
 /** Sets the cluster up and waits until it is ready. It reports what a slow start is waiting for. */
 async function prepareCluster(
-  cluster: Cluster,
-  { settings }: PlannedRound['cell'],
+  session: Session,
   { system, signal, onSlowStart }: MeasureContext,
 ): Promise<void> {
-  const nameNodes = createNodeNamer({ nodes: cluster.nodes.length, roles: system.traits?.roles });
-  const onNote = (line: string): void => onSlowStart?.(nameNodes(line));
-  await waitUntilReady({ system, plan: { settings }, clock: realClock }, cluster, {
-    signal,
-    onNote,
+  const nameNodes = createNodeNamer({
+    nodes: session.cluster.nodes.length,
+    roles: system.traits?.roles,
   });
+  const onNote = (line: string): void => onSlowStart?.(nameNodes(line));
+  await waitUntilReady(session, { signal, onNote });
 }
 
 /** Describes the load for the generator's threads, and pins the nodes. */
 async function createJob(
-  cluster: Cluster,
+  session: Session,
   { cell, round, journalDir }: PlannedRound & Pick<LoadJob, 'journalDir'>,
   context: MeasureContext,
 ): Promise<LoadJob> {
   const { system, pinner } = context;
   const { timeoutMs, seed } = context.request;
-  const { nodes, keyPrefix } = cluster;
+  const { nodes, keyPrefix } = session.cluster;
   const clientNodes = listClientNodes(system, nodes);
   const serving = clientNodes.map(({ id }) => id);
   const known = system.driver.listKnownNodes?.();
+  // The probe for the type of values gets the first key, and the load the following ones.
+  const count = 1 + cell.keys.count;
+  const { firstKey } = await session.findKeys({ timeoutMs, count, concurrency: count });
   const hasIntegerValues =
     context.hasIntegerValues ??
     (system.file !== undefined &&
-      (await needsIntegers(clientNodes, { ...context, cell, keyPrefix, timeoutMs })));
+      (await needsIntegers(clientNodes, { ...context, keyPrefix, firstKey, cell, timeoutMs })));
   return {
     system: cell.system,
     ...(system.file === undefined ? {} : { systemFile: system.file.path }),
@@ -150,6 +152,7 @@ async function createJob(
     keys: cell.keys,
     valueBytes: cell.valueBytes,
     keyPrefix,
+    firstKey: firstKey + 1,
     hasIntegerValues,
     timeoutMs,
     nodes: addressesOf(clientNodes),
@@ -170,7 +173,11 @@ interface LoadContext extends MeasureContext {
 /** Delay between the preload and the first operation, so that all threads start together. */
 const headStartMs = 50;
 
-async function runLoad(cluster: Cluster, context: LoadContext): Promise<RoundRecord> {
+async function runLoad(
+  session: Session,
+  context: LoadContext,
+): Promise<RoundRecord & Pick<Recorder, 'nowNs'>> {
+  const { cluster } = session;
   const { system, cell, job, fault, generator, signal, roundMs, progress } = context;
   const recorder = createRecorder(
     { append: () => undefined, flush: () => Promise.resolve() },
@@ -184,8 +191,7 @@ async function runLoad(cluster: Cluster, context: LoadContext): Promise<RoundRec
   signal.addEventListener('abort', stop, { once: true });
   try {
     progress.stage('loading');
-    const declarations = { system, plan: { settings: job.settings } };
-    const startupLogs = await readLogs(cluster.nodes, declarations);
+    const nodeWatch = await session.watch(recorder.nowNs);
     await generator.prepare(job, epochNs);
     // The delay begins only now, because it would make the start and the preload slow.
     const watch = cell.geography && (await watchNetwork(cluster, cell.geography));
@@ -213,15 +219,23 @@ async function runLoad(cluster: Cluster, context: LoadContext): Promise<RoundRec
     if (events.length > 0 && job.journalDir !== null) {
       await writeJson(join(job.journalDir, faultsFile), events);
     }
-    const findings = await collectNodeFindings(cluster, {
-      ...declarations,
-      startupLogs,
-      nowNs: recorder.nowNs,
+    const findings = await nodeWatch.takeFindings({
+      restarts: 'gives-up',
       nemeses: new Map(fault === null ? [] : [[fault.planned.kind, fault.nemesis]]),
       windows: listFaultWindows(recorder.history()),
     });
     const network = await watch?.summarize([before, after]);
-    return { generated, network, costs, cpuUsage, events, findings, fromNs, roundMs };
+    return {
+      generated,
+      network,
+      costs,
+      cpuUsage,
+      events,
+      findings,
+      fromNs,
+      roundMs,
+      nowNs: recorder.nowNs,
+    };
   } finally {
     ended.abort();
     signal.removeEventListener('abort', stop);

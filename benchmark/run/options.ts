@@ -22,7 +22,6 @@ export const benchOptions = {
     default: 'auto',
     group: 'System',
     valueName: 'WORLD',
-    valueAliases: { existing: 'there' },
     description:
       'Where the nodes run: docker, local, kubernetes, existing, or auto (as in `dtest run`).',
   },

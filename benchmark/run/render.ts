@@ -1,6 +1,6 @@
 import type { Bench } from '../../core/run/bench.ts';
 import { renderBench } from '../../reports/benchmark/render-bench.ts';
-import type { Comparison } from '../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { type RunDirectory, writeArtifacts } from '../../results/run-directory.ts';
 import { compareSources } from '../compare/command/compare.ts';
 import { messageOf } from '../../core/failure.ts';

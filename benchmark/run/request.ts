@@ -9,12 +9,15 @@ import { minValueBytes } from '../load/values.ts';
 import type { Axes } from '../analysis/cells.ts';
 import { stages } from '../compare/stages.ts';
 import { parseDuration } from '../../api/durations.ts';
+import type { TestFlags } from '../../api/plan/options.ts';
 import { parseGeography } from '../../api/plan/geography.ts';
 import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/collections/lookup.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { assertValidSettings, assertWorldSupported } from '../../api/worlds/compatibility.ts';
+import { assertUpdatesHaveKeys } from '../../runner/clients/unused-keys.ts';
 import { type FaultChoice, parseFaultChoices } from './fault-choices.ts';
+import { planGuarantee } from './guarantee.ts';
 import { isNullSystem } from './null-systems.ts';
 import { type Objective, parseLoads, parseObjectives } from './loads.ts';
 import { parseIntegers, parseNumbers, omitEmpty } from './number-lists.ts';
@@ -25,6 +28,8 @@ import { type SystemsByName, benchmarkableSystems, parseSubjects } from './subje
 export interface BenchRequest extends Omit<Axes, 'faults'> {
   /** The systems that subjects can refer to. */
   readonly known: SystemsByName;
+  /** The configured options of the systems and of their guarantees. */
+  readonly test: TestFlags;
   /** `null` means no fault (steady state). */
   readonly faults: readonly (FaultChoice | null)[];
   readonly objectives: readonly Objective[];
@@ -43,10 +48,16 @@ export function parseBenchRequest(
   options: ResolvedBenchOptions,
   world: WorldName,
   known: SystemsByName = benchmarkableSystems,
+  test: TestFlags = {},
 ): BenchRequest {
   assertRealTime(world);
   const named = omitEmpty(options.systems);
-  const subjects = parseSubjects(named.length === 0 ? ['raft'] : named, options.set ?? [], known);
+  const subjects = parseSubjects(
+    named.length === 0 ? ['raft'] : named,
+    options.set ?? [],
+    known,
+    test,
+  );
   const systems = subjects.map(({ system }) => lookUp('system', known, system));
   const timeMs = parseDuration(options.time, '--time');
   if (timeMs < minTimeMs) {
@@ -57,15 +68,20 @@ export function parseBenchRequest(
   const faults = parseFaultChoices(options.nemesis, { world, systems, nodes, subjects });
   assertKeyValueSystems(systems);
   for (const [at, system] of systems.entries()) {
+    const settings = subjects[at]?.settings ?? {};
+    // An option of the guarantee that does not apply must not cost a round.
+    planGuarantee(system, test, { world, settings });
     if (system.file === undefined) continue;
     assertWorldSupported(system, world);
-    assertValidSettings(system, subjects[at]?.settings ?? {}, Math.max(...nodes));
+    assertUpdatesHaveKeys(system, world, { operations: keyOperationsOf(system).slice(1) });
+    assertValidSettings(system, settings, Math.max(...nodes));
   }
   const budgetMs = parseDuration(options.budget, '--budget');
   const isCompared =
     options.slo === undefined && (subjects.length > 1 || options.baseline !== undefined);
   return {
     known,
+    test,
     subjects,
     world,
     nodes,

@@ -1,5 +1,5 @@
 import type { Bench } from '../../core/run/bench.ts';
-import type { Comparison } from '../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { stages } from '../compare/stages.ts';
 
 /** The state of a benchmark that has completed a stage. */

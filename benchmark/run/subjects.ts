@@ -12,6 +12,8 @@ import {
   resolveSettings,
   getDistanceDefaults,
 } from '../../api/plan/settings.ts';
+import type { TestFlags } from '../../api/plan/options.ts';
+import { listTestSettings } from '../../api/plan/session-plan.ts';
 import { assertUnmasked } from '../../api/plan/masked-settings.ts';
 
 /** Systems by their names. */
@@ -22,16 +24,19 @@ export const benchmarkableSystems: SystemsByName = { ...systems, ...nullSystems 
 
 /**
  * Parses the systems to benchmark, such as `raft` or `raft:reads=lease,maxBatch=64`, and applies
- * `--set`: `raft.maxBatch=64` to that system, `maxBatch=64` to all that have the setting. Repeated
- * names are numbered: `raft raft` yields `raft` and `raft#2`.
+ * `--set`: `raft.maxBatch=64` to that system, `maxBatch=64` to all that have the setting. The configured
+ * settings count as the first of `--set`. Repeated names are numbered: `raft raft` yields `raft` and `raft#2`.
  */
 export function parseSubjects(
   args: readonly string[],
   sets: readonly string[],
   known: SystemsByName = benchmarkableSystems,
+  configured: TestFlags = {},
 ): readonly Subject[] {
   const named = numberDuplicates(args.map((arg) => parseSubject(arg, known)));
-  const given = sets.map((text) =>
+  const [first] = named;
+  const inherited = first === undefined ? [] : listTestSettings(first.system, configured);
+  const given = [...inherited.map((setting) => setting.join('=')), ...sets].map((text) =>
     parseScopedSetting(
       text,
       named.map(({ system }) => system),

@@ -3,18 +3,16 @@ import type { BenchCell } from '../../core/run/bench.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { System } from '../../core/system/system.ts';
 import { keyOperationsOf } from '../load/key-operations.ts';
+import { type KeyRange, toStoredKey } from '../load/translating-client.ts';
 import { createValueCodec } from '../load/values.ts';
 
-export interface ValueProbeOptions {
+export interface ValueProbeOptions extends KeyRange {
   readonly system: System;
   readonly cell: Pick<BenchCell, 'settings' | 'valueBytes'>;
-  readonly keyPrefix: string | undefined;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
-/** Beyond the keys of any round, and within 32 bits. */
-const probeKey = 2_000_000_000;
 /** A cluster that has just become ready may still reject requests. */
 const integerDeadlineMs = 5000;
 const stringDeadlineMs = 1000;
@@ -29,22 +27,16 @@ export async function needsIntegers(
   nodes: readonly Node[],
   options: ValueProbeOptions,
 ): Promise<boolean> {
-  const integer = { key: probeKey, value: 7 };
-  const node = await findStoringNode(nodes, integer, integerDeadlineMs, options);
+  const node = await findStoringNode(nodes, 7, integerDeadlineMs, options);
   if (node === null) return false;
-  const text = { key: `k${probeKey}`, value: createValueCodec(options.cell.valueBytes).textOf(7) };
+  const text = createValueCodec(options.cell.valueBytes).textOf(7);
   return (await findStoringNode([node], text, stringDeadlineMs, options)) === null;
-}
-
-interface Entry {
-  readonly key: number | string;
-  readonly value: number | string;
 }
 
 /** Tries the nodes in turn, and returns the first that reads back what was written through it. */
 async function findStoringNode(
   nodes: readonly Node[],
-  entry: Entry,
+  value: number | string,
   deadlineMs: number,
   options: ValueProbeOptions,
 ): Promise<Node | null> {
@@ -53,7 +45,7 @@ async function findStoringNode(
   for (let pass = 0; pass < 3 || performance.now() < endMs; pass++) {
     for (const node of nodes) {
       options.signal.throwIfAborted();
-      if (await isReadBack(node, entry, options).catch(() => false)) return node;
+      if (await isReadBack(node, value, options).catch(() => false)) return node;
     }
     await realClock.sleep(pauseMs, options.signal);
   }
@@ -62,10 +54,15 @@ async function findStoringNode(
 
 async function isReadBack(
   node: Node,
-  { key: plainKey, value }: Entry,
-  { system, cell: { settings }, keyPrefix, timeoutMs }: ValueProbeOptions,
+  value: number | string,
+  options: ValueProbeOptions,
 ): Promise<boolean> {
-  const key = keyPrefix === undefined ? plainKey : `${keyPrefix}${plainKey}`;
+  const {
+    system,
+    cell: { settings },
+    timeoutMs,
+  } = options;
+  const key = toStoredKey(0, options);
   const [read, write] = keyOperationsOf(system);
   await using client = await system.driver.connect(node, { settings, timeoutMs, clock: realClock });
   await client.invoke({ op: write, key, value });

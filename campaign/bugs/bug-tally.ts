@@ -10,7 +10,7 @@ import { chooseAvoidedClasses } from './avoid-known.ts';
 import type { DigestBug } from './digest-bugs.ts';
 import { assessKnownBugs } from './known-runs.ts';
 import type { CampaignScope } from './scopes.ts';
-import { type Sighting, byMildness, byQuality, listSightings } from './sightings.ts';
+import { type Occurrence, byMildness, byQuality, listOccurrences } from './occurrences.ts';
 import { addVariety } from './varieties.ts';
 
 /** The runs of one scope that count as one remembered bug, or that have one identity and no file. */
@@ -23,13 +23,13 @@ export interface BugGroup {
   readonly uncertainRuns: number;
   /** By combination, the runs among those that avoided no known bug. Only they have the rate of their flags. */
   readonly plainRuns: ReadonlyMap<number, number>;
-  /** The classes of faults that all of its failures had. Undefined in older results. */
+  /** The classes of faults that all of its failures had. Undefined if they were not recorded. */
   readonly needs: readonly FaultClass[] | undefined;
-  readonly mildest: Sighting;
+  readonly mildest: Occurrence;
   /** A few of its uncertain runs that differ from each other. */
-  readonly varieties: readonly Sighting[];
+  readonly varieties: readonly Occurrence[];
   /** The directories of its saved runs, the best example first. */
-  readonly saved: readonly (readonly [Sighting, string])[];
+  readonly saved: readonly (readonly [Occurrence, string])[];
 }
 
 interface GroupState extends BugGroup {
@@ -37,11 +37,11 @@ interface GroupState extends BugGroup {
   uncertainRuns: number;
   readonly plainRuns: Map<number, number>;
   needs: readonly FaultClass[] | undefined;
-  mildest: Sighting;
-  varieties: readonly Sighting[];
+  mildest: Occurrence;
+  varieties: readonly Occurrence[];
   /** The examples that were chosen for saving, which may still be in progress. */
-  readonly chosen: Sighting[];
-  readonly saved: (readonly [Sighting, string])[];
+  readonly chosen: Occurrence[];
+  readonly saved: (readonly [Occurrence, string])[];
 }
 
 export class BugTally {
@@ -52,6 +52,8 @@ export class BugTally {
   readonly knownRuns = new Map<number, number>();
   /** By combination, the unknown runs that have only known doubts. */
   readonly knownDoubtRuns = new Map<number, number>();
+  /** By combination, the runs of either kind that could not have shown another bug. */
+  readonly spoiledRuns = new Map<number, number>();
   /** The signatures of the known doubts that runs had, and those of all other doubts beside them or beside a known bug. */
   readonly knownDoubts = new Set<string>();
   readonly doubts = new Set<string>();
@@ -74,38 +76,47 @@ export class BugTally {
     const isPlain = this.#isPlain(line);
     if (isPlain) increment(this.plainRuns, combination);
     let isUncertain = false;
-    for (const [group, sighting] of this.#addSightings(line, undefined)) {
-      const { bug } = sighting;
+    for (const [group, occurrence] of this.#addOccurrences(line, undefined)) {
+      const { bug } = occurrence;
       group.runs++;
       if (isPlain) increment(group.plainRuns, combination);
       if (isCertain(group.file ?? bug, bug)) continue;
       group.uncertainRuns++;
-      group.varieties = addVariety(group.varieties, sighting);
+      group.varieties = addVariety(group.varieties, occurrence);
       isUncertain ||= group.file?.status === 'known';
     }
-    const { kind, knownDoubts, doubts } = assessKnownBugs(line, this.#getScope(line).remembered);
+    const { remembered } = this.#getScope(line);
+    const { kind, isSpoiled, knownDoubts, doubts } = assessKnownBugs(line, remembered);
     for (const each of knownDoubts) this.knownDoubts.add(each);
     if (kind === 'known-bugs' || knownDoubts.length > 0)
       for (const each of doubts) this.doubts.add(each);
     if (kind === 'other') return;
     increment(kind === 'known-bugs' ? this.knownRuns : this.knownDoubtRuns, combination);
+    if (isSpoiled) increment(this.spoiledRuns, combination);
     if (doubts.length > 0) this.doubtfulRuns++;
     if (isUncertain) this.uncertainRuns++;
   }
 
   /** Adds a failed run of a regression test. Its line names any combination of its scope. */
   addRegressionRun(line: ResultLine, command: string, path: string | null): void {
-    this.#addSightings(line, command);
+    this.#addOccurrences(line, command);
     if (path !== null) this.markSaved(line, path, command);
   }
 
   markSaved(line: ResultLine, path: string, command?: string): void {
-    for (const [group, sighting] of this.#findGroups(listSightings(line, command)))
-      group.saved.push([sighting, path]);
+    for (const [group, occurrence] of this.#findGroups(listOccurrences(line, command)))
+      group.saved.push([occurrence, path]);
   }
 
   hasOnlyKnownBugs(line: ResultLine): boolean {
     return assessKnownBugs(line, this.#getScope(line).remembered).kind === 'known-bugs';
+  }
+
+  /** Whether a run has a verdict or only known doubts, and nothing known kept it from showing another bug. */
+  isConclusive(line: ResultLine): boolean {
+    if (line.outcome === 'valid') return true;
+    const { kind, isSpoiled } = assessKnownBugs(line, this.#getScope(line).remembered);
+    return !isSpoiled && (line.outcome !== 'unknown' || kind === 'known-doubts');
   }
 
   isKnown(line: ResultLine, bug: DigestBug): boolean {
@@ -123,12 +134,12 @@ export class BugTally {
    */
   chooseExample(line: ResultLine, each: number): boolean {
     let isChosen = false;
-    for (const [group, sighting] of this.#findGroups(listSightings(line, undefined))) {
+    for (const [group, occurrence] of this.#findGroups(listOccurrences(line, undefined))) {
       const rivals = [...group.chosen, ...group.saved.map(([saved]) => saved)];
       const isNewVariety = group.varieties.some((first) => first.line === line);
-      const isBetter = rivals.every((rival) => byQuality(sighting, rival) < 0);
+      const isBetter = rivals.every((rival) => byQuality(occurrence, rival) < 0);
       if (!isBetter && !isNewVariety && group.runs > each) continue;
-      group.chosen.push(sighting);
+      group.chosen.push(occurrence);
       isChosen = true;
     }
     return isChosen;
@@ -144,31 +155,34 @@ export class BugTally {
       .sort((one, other) => byMildness(one.mildest, other.mildest));
   }
 
-  #addSightings(line: ResultLine, command: string | undefined): Map<GroupState, Sighting> {
-    const sightings = listSightings(line, command);
-    for (const sighting of sightings) {
-      const { key, scope, file } = this.#classify(sighting);
-      const { faultClasses } = sighting.bug;
-      const group = this.#groups.get(key) ?? createGroup(scope, file, sighting);
-      if (byMildness(sighting, group.mildest) < 0) group.mildest = sighting;
+  #addOccurrences(line: ResultLine, command: string | undefined): Map<GroupState, Occurrence> {
+    const occurrences = listOccurrences(line, command);
+    for (const occurrence of occurrences) {
+      const { key, scope, file } = this.#classify(occurrence);
+      const { faultClasses } = occurrence.bug;
+      const group = this.#groups.get(key) ?? createGroup(scope, file, occurrence);
+      if (byMildness(occurrence, group.mildest) < 0) group.mildest = occurrence;
       if (group.needs && faultClasses) group.needs = intersectClasses(group.needs, faultClasses);
       this.#groups.set(key, group);
-      this.#seen.add(this.#formatSeen(line, sighting.bug));
+      this.#seen.add(this.#formatSeen(line, occurrence.bug));
     }
-    return this.#findGroups(sightings);
+    return this.#findGroups(occurrences);
   }
 
-  /** A run counts once for a group, with its earliest sighting. */
-  #findGroups(sightings: readonly Sighting[]): Map<GroupState, Sighting> {
-    const found = new Map<GroupState, Sighting>();
-    for (const sighting of sightings) {
-      const group = this.#groups.get(this.#classify(sighting).key);
-      if (group !== undefined && !found.has(group)) found.set(group, sighting);
+  /** A run counts once for a group, with its earliest occurrence. */
+  #findGroups(occurrences: readonly Occurrence[]): Map<GroupState, Occurrence> {
+    const found = new Map<GroupState, Occurrence>();
+    for (const occurrence of occurrences) {
+      const group = this.#groups.get(this.#classify(occurrence).key);
+      if (group !== undefined && !found.has(group)) found.set(group, occurrence);
     }
     return found;
   }
 
-  #classify({ line, bug }: Sighting): Pick<BugGroup, 'scope' | 'file'> & { readonly key: string } {
+  #classify({
+    line,
+    bug,
+  }: Occurrence): Pick<BugGroup, 'scope' | 'file'> & { readonly key: string } {
     const scope = this.#getScope(line);
     const file = findRemembered(scope.remembered, bug);
     return { scope, file, key: `${file?.path ?? ''} ${formatScopedPattern(scope, file ?? bug)}` };
@@ -191,7 +205,11 @@ export class BugTally {
   }
 }
 
-function createGroup(scope: CampaignScope, file: BugFile | undefined, first: Sighting): GroupState {
+function createGroup(
+  scope: CampaignScope,
+  file: BugFile | undefined,
+  first: Occurrence,
+): GroupState {
   return {
     scope,
     file,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { readPackageJson } from '../../api/package-root.ts';
 import { createWorkspace } from '../../cli/testing/workspace.ts';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 
 const { directory, dtest, json, read, write } = createWorkspace();
 beforeEach(() => rmSync(join(directory, 'dtest-bugs'), { recursive: true, force: true }));
@@ -51,7 +51,7 @@ function remember(bug: typeof stale, fields: object = {}, name = bug.identity.an
   return write(`dtest-bugs/${name}.json`, JSON.stringify({ ...file, ...fields }));
 }
 
-const listBugs = ({ bugs = [] }: CampaignSummary) =>
+const listBugs = ({ bugs }: CampaignSummary) =>
   bugs.map(({ status, title, count }) => `${status} ${title} ${count}`);
 
 it('failures of one checker are as many bugs as they have causes, also within one run', async () => {
@@ -82,7 +82,7 @@ it('an approximate entry shows three runs that differ, in whatever order they ha
   const classes = [[], [], ['restart'], ['restart'], ['cut-or-pause'], ['lost-writes']];
   const digests = classes.map((each, at) => ({ ...failed(wrongAfter(...each)), seed: at + 1 }));
   for (const finished of [digests, digests.toReversed()]) {
-    const { bugs = [] } = await summarize(finished);
+    const { bugs } = await summarize(finished);
     expect(bugs).toMatchObject([
       { example: { seed: 1 }, otherExamples: [{ seed: 3 }, { seed: 5 }] },
     ]);
@@ -104,13 +104,12 @@ describe('a known approximate bug', () => {
     expect(listBugs(summary)).toEqual(['new wrong after cut-or-pause 1', 'known wrong 2']);
   });
 
-  it('with a log line covers only runs with that line, and needs no warning', async () => {
+  it('with a log line covers only runs with that line', async () => {
     rememberWrong({ logLine: 'second vote', needs: ['restart'] });
     const logged = failed({ ...wrongAfter(), logLines: ['second vote'] });
     expect((await summarize([logged, passed])).reason).toBe(
-      'no new bug in 2 runs of 1 combination; also 1 known bug',
+      'no new bug in 1 run of 1 combination; 1 more inconclusive; also 1 known bug',
     );
-    expect((await summarize([logged, logged, passed])).reason).toContain('may hide another');
     expect((await summarize([logged, failed(wrongAfter('restart'))])).valid).toBe('invalid');
   });
 
@@ -202,12 +201,19 @@ describe('a known bug', () => {
     expect((await summarize([digest, passed])).valid).toBe(valid);
   });
 
-  it('gets a warning if it fails most runs', async () => {
-    remember(stale, { campaigns: [] });
-    const print = async (...digests: object[]) =>
-      (await dtest('merge', saveCampaign(digests))).stdout;
-    expect(await print(failed(stale), failed(stale), passed)).toContain('may hide other bugs');
-    expect(await print(failed(stale), passed)).not.toContain('may hide other bugs');
+  const crash = { identity: { failure: 'panic: no log' }, title: 'crash' };
+  const inFull = { isCheckedInFull: true };
+  it.each([
+    ['a wrong result', stale, inFull, 'unknown'],
+    ['a crash that ends the run', crash, {}, 'unknown'],
+    ['a crash after which the run goes on', crash, inFull, 'valid'],
+  ])('spoils its runs unless they could show another: %s', async (_, bug, fields, valid) => {
+    remember(stale, { ...bug, campaigns: [] });
+    const run = { ...failed(bug), ...fields };
+    const summary = await summarize([run, run, passed]);
+    expect(summary.valid).toBe(valid);
+    expect(summary.reason.includes('may have hidden another in 2')).toBe(valid === 'unknown');
+    expect((await summarize([run, passed])).valid).toBe('valid');
   });
 
   it('does not hide a more precise one', async () => {
@@ -220,7 +226,8 @@ describe('a known bug', () => {
 
   it('is a new bug under other settings, and in another system', async () => {
     remember(stale, { settings: { reads: 'local' } });
-    const check = async (...words: string[]) => (await summarize([failed(stale)], words)).valid;
+    const check = async (...words: string[]) =>
+      (await summarize([failed(stale), passed], words)).valid;
     expect(await check('--reads', 'local')).toBe('valid');
     expect(await check('--set', 'reads=local', '--set', 'preVote=on')).toBe('valid');
     expect(await check()).toBe('invalid');
@@ -258,7 +265,7 @@ describe('a fixed bug', () => {
     const summary = await summarize([passed]);
     expect(summary).toMatchObject({ valid: 'valid', bugs: [{ settings: { preVote: 'off' } }] });
     expect(summary.reason).toContain('1 fixed bug not tested');
-    expect(summary.bugs?.[0]?.notTested).toContain('other settings');
+    expect(summary.bugs[0]?.notTested).toContain('other settings');
     expect(read('junit.xml')).toMatch(/<skipped[^>]*fixed: not tested/u);
     expect(read(summary.path, 'summary.md')).toContain('other settings');
   });
@@ -281,7 +288,7 @@ describe('a bug file', () => {
     write('dtest-bugs/README.md', 'Our bugs');
     write('dtest-bugs/._stale.json', '\0');
     mkdirSync(join(directory, 'dtest-bugs/old'));
-    expect((await summarize([failed(stale)])).valid).toBe('valid');
+    expect((await summarize([failed(stale), passed])).valid).toBe('valid');
   });
 
   it('is applied in a subdirectory, and any that is not applied is listed', async () => {

@@ -10,7 +10,7 @@ import {
 export interface DigestBug extends ShownBug {
   /** The violation, with nodes, values and times. Absent if it has no cause. */
   readonly reason?: string;
-  /** The distinct faults that had begun before it showed. Absent in older results, and if the history has none of them. */
+  /** The distinct faults that had begun before it showed. Absent if they were not recorded. */
   readonly faults?: readonly string[];
 }
 

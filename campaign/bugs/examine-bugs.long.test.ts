@@ -25,7 +25,7 @@ const experiment = { outcome: 'last-needed', act: { fault: { name: 'power' } } }
 describe('a new bug of a campaign', () => {
   it('gets its last needed fault, in the summary, the story and a replay', async () => {
     const summary = await campaign(unsynced);
-    const [bug] = summary.bugs ?? [];
+    const [bug] = summary.bugs;
     expect(bug).toMatchObject({ experiment });
     const sentence = 'last fault that the failure needs came at';
     expect(formatCampaign(summary, { brief: true })).toContain(sentence);
@@ -49,7 +49,7 @@ describe('a new bug of a campaign', () => {
         if (step.phase === 'saving' && step.examined?.runs === 1) interrupt.abort();
       },
     });
-    const [bug] = summary.bugs ?? [];
+    const [bug] = summary.bugs;
     expect([summary.valid, bug?.experiment]).toEqual(['invalid', undefined]);
     const shrunk = await shrink({ run: bug?.example?.path ?? '', store, budget: 26 });
     expect(shrunk).toMatchObject({ experiment });

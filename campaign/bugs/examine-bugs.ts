@@ -3,22 +3,20 @@
 // The result is kept in the saved run, from which every summary reads it. The example of merged shards is
 // the example of one shard, and the experiment is deterministic, so they say the same as one machine,
 // unless it has run out of time.
-import { join } from 'node:path';
-import type { SavedTest } from '../../api/run/saved-run.ts';
 import { forEachConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
 import { intersectClasses } from '../../core/faults/fault-class.ts';
-import type { Results } from '../../core/run/run.ts';
 import type { Cause } from '../../core/verdict/cause.ts';
 import { isDoubt } from '../../diagnosis/bugs/identity.ts';
 import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
-import type { BugSummary } from '../../reports/campaign/bug-summary.ts';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import type { BugSummary } from '../../core/run/bug-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
-import { planFile, readJson, resultsFile } from '../../results/run-directory.ts';
 import type { Planner } from '../combinations.ts';
 import type { ExperimentPool } from '../simulator-pool.ts';
 import type { BugGroup, BugTally } from './bug-tally.ts';
+import { readResults } from '../../api/readers/read-results.ts';
+import { readTest } from '../../api/readers/read-test.ts';
 
 /** A team does not work on more new bugs at once, and each costs about eight runs. */
 const maxExaminedBugs = 10;
@@ -85,15 +83,13 @@ function isExaminable({ file, saved: [example] }: BugGroup): boolean {
 }
 
 /** Resolves with undefined if the run has been deleted, or was aborted. */
-function readCause(path: string, bugNumber: number): Promise<Cause | undefined> {
-  return readJson(join(path, resultsFile))
-    .then((results) => listBugs(results as Results)[bugNumber - 1]?.cause)
-    .catch(() => undefined);
+async function readCause(path: string, bugNumber: number): Promise<Cause | undefined> {
+  const results = await readResults(path).catch(() => undefined);
+  return results && listBugs(results)[bugNumber - 1]?.cause;
 }
 
 /** Adds to the first new bugs what the saved runs of their examples say about their causes. */
 export async function addCausesOfBugs(summary: CampaignSummary): Promise<CampaignSummary> {
-  if (summary.bugs === undefined) return summary;
   const examined = summary.bugs
     .filter(({ status, example }) => status === 'new' && typeof example?.path === 'string')
     .slice(0, maxExaminedBugs);
@@ -107,7 +103,7 @@ async function addCause(bug: BugSummary): Promise<BugSummary> {
   const { example, needs, faultClasses } = bug;
   const path = example?.path ?? '';
   const cause = await readCause(path, example?.bugNumber ?? 1);
-  const test = (await readJson(join(path, planFile)).catch(() => null)) as SavedTest | null;
+  const test = await readTest(path).catch(() => null);
   if (cause === undefined || test === null) return bug;
   const { experiment, calls } = nameNodesInData(cause, test.plan);
   if (experiment === undefined) return { ...bug, ...(calls && { calls }) };

@@ -2,7 +2,7 @@
 import { beforeAll, expect, it } from 'vitest';
 import type { ReplayResult } from '../../api/replay/replay.ts';
 import { createWorkspace } from '../../cli/testing/workspace.ts';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 
 const { json, read, write } = createWorkspace({ hasReports: false });
 const load = { nemesis: 'none', time: '30s', keys: '1', rate: '200', 'fail-fast': true };
@@ -19,7 +19,12 @@ function remember(title: string, status: string, identity: object): string {
 }
 
 const rememberLoss = (status: string): string =>
-  remember('loss', status, { failure, anomaly: 'lost write', after: 'power loss' });
+  remember('loss', status, {
+    failure,
+    anomaly: 'lost write',
+    after: 'power loss',
+    file: '/data/log',
+  });
 
 beforeAll(() => {
   for (const anomaly of ['stale read', 'not linearizable'])

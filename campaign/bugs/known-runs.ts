@@ -1,4 +1,5 @@
 // Whether the known bugs of a project account for everything that a run has shown.
+import { hidesWrongResults } from '../../diagnosis/bugs/attempts.ts';
 import { type RememberedBug, explainUndecided, isKnown } from '../../diagnosis/bugs/matching.ts';
 import { type Digest, listDigestBugs } from '../digest.ts';
 
@@ -8,6 +9,8 @@ export interface KnownRun {
    * - `known-doubts`: it is unknown only because of known doubts.
    */
   readonly kind: 'known-bugs' | 'known-doubts' | 'other';
+  /** Whether what is known kept the run from showing another bug. It is inconclusive then. */
+  readonly isSpoiled: boolean;
   /** The signatures of its known doubts. */
   readonly knownDoubts: readonly string[];
   /** Its other doubts, which include that a crash may or may not be a known one. */
@@ -25,15 +28,18 @@ export function assessKnownBugs(digest: Digest, files: readonly RememberedBug[])
     ...undecided,
     ...listDoubtKinds(digest).filter((kind) => !knownDoubts.includes(kind)),
   ];
-  if (bugs.length > 0)
-    return {
-      kind: undecided.length === unknown.length ? 'known-bugs' : 'other',
-      knownDoubts,
-      doubts,
-    };
+  const other = { kind: 'other', isSpoiled: false, knownDoubts, doubts } as const;
+  if (bugs.length > 0) {
+    if (undecided.length < unknown.length) return other;
+    const isSpoiled = digest.isCheckedInFull !== true || bugs.some(hidesWrongResults);
+    return { ...other, kind: 'known-bugs', isSpoiled };
+  }
   const isAccepted =
     digest.gap === 'incomplete-run' && knownDoubts.length > 0 && doubts.length === 0;
-  return { kind: isAccepted ? 'known-doubts' : 'other', knownDoubts, doubts };
+  if (!isAccepted) return other;
+  // An exact doubt is a crash or a logged error. One that ends the run leaves a further doubt, such as an outage.
+  const isSpoiled = (digest.doubts ?? []).some(({ isApproximate }) => isApproximate === true);
+  return { ...other, kind: 'known-doubts', isSpoiled };
 }
 
 /** Lists the signatures of all doubts of a run, also of those that a project cannot remember. */

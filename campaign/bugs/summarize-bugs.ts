@@ -12,8 +12,8 @@ import {
   type BugSummary,
   type RegressionSummary,
   bugStatuses,
-} from '../../reports/campaign/bug-summary.ts';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+} from '../../core/run/bug-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import {
   computeMissChance,
   countFailuresForRise,
@@ -29,7 +29,7 @@ import type { BugGroup, BugTally } from './bug-tally.ts';
 import { assessKnownBugs } from './known-runs.ts';
 import type { RegressionLine, RegressionTest } from './regressions.ts';
 import type { CampaignScope } from './scopes.ts';
-import type { Sighting } from './sightings.ts';
+import type { Occurrence } from './occurrences.ts';
 import { type Unapplied, listUnappliedFiles } from './unapplied-files.ts';
 import { listOtherVarieties } from './varieties.ts';
 
@@ -91,9 +91,9 @@ function summarizeGroup(group: BugGroup, input: BugInput, commandOf: CommandOf):
   const [best, path] = saved[0] ?? [mildest, null];
   const { title, identity } = best.bug;
   const isApproximate = uncertainRuns > 0 || (best.bug.isApproximate && !file?.logLine) === true;
-  const otherExamples = listOtherVarieties(varieties, best).map((sighting) => {
-    const [, savedPath = null] = saved.find(([{ line }]) => line === sighting.line) ?? [];
-    return createExample(sighting, savedPath, commandOf);
+  const otherExamples = listOtherVarieties(varieties, best).map((occurrence) => {
+    const [, savedPath = null] = saved.find(([{ line }]) => line === occurrence.line) ?? [];
+    return createExample(occurrence, savedPath, commandOf);
   });
   return {
     ...(file === undefined
@@ -217,7 +217,11 @@ function describeProblem(
   return `${reason ?? 'a run had no verdict'} (${path ?? command})`;
 }
 
-function createExample(sighting: Sighting, path: string | null, commandOf: CommandOf): BugExample {
-  const { bug, bugNumber, line, command = commandOf(line) } = sighting;
+function createExample(
+  occurrence: Occurrence,
+  path: string | null,
+  commandOf: CommandOf,
+): BugExample {
+  const { bug, bugNumber, line, command = commandOf(line) } = occurrence;
   return { seed: line.seed, reason: bug.reason ?? line.reason ?? '', command, path, bugNumber };
 }

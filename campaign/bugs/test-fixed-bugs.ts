@@ -2,8 +2,7 @@ import { join } from 'node:path';
 import { findTermination } from '../../core/concurrent/termination.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { count, plural } from '../../reports/format.ts';
-import { openJournal } from '../../results/journal.ts';
-import { regressionsFile } from '../campaign-directory.ts';
+import { openCampaignJournal, regressionsFile } from '../campaign-directory.ts';
 import type { CampaignStop } from '../campaign-stop.ts';
 import type { CampaignRequest } from '../request.ts';
 import { addRegression } from '../saved-progress.ts';
@@ -11,10 +10,17 @@ import type { RunPool } from '../simulator-pool.ts';
 import { type RegressionLine, listRegressionTests } from './regressions.ts';
 import { runRegressionTest } from './run-regression.ts';
 
+interface Executors {
+  readonly pool: RunPool;
+  readonly stop: CampaignStop;
+  /** Receives a message if the results could not be written. */
+  readonly unwritten: string[];
+}
+
 /** Runs the regression tests that a campaign has not finished yet. They come first, because a bug that was there once is the likeliest one. */
 export async function testFixedBugs(
   { earlier, shard, seeds, path, store, limits, trustValues }: CampaignRequest,
-  { pool, stop }: { readonly pool: RunPool; readonly stop: CampaignStop },
+  { pool, stop, unwritten }: Executors,
   { signal, onNote }: Pick<ProgressOptions, 'signal' | 'onNote'>,
 ): Promise<void> {
   const tests = listRegressionTests(earlier.bugs.scopes, shard);
@@ -35,9 +41,8 @@ export async function testFixedBugs(
     // After SIGTERM a run may have ended with its pool, which says nothing about the bug.
     const isAbandoned = suspect?.gap !== undefined && findTermination(signal) !== undefined;
     if (line === undefined || isAbandoned) return;
-    await using journal = await openJournal<RegressionLine>(join(path, regressionsFile), {
-      append: true,
-    });
+    const file = join(path, regressionsFile);
+    await using journal = await openCampaignJournal<RegressionLine>(file, unwritten);
     journal.append(line);
     addRegression(earlier, line);
     if (suspect !== undefined) stop.consider(suspect, earlier.bugs.hasOnlyKnownBugs(suspect));

@@ -5,7 +5,7 @@ import type { BugFile } from '../../api/bugs/bug-file.ts';
 import { getBugDirectory } from '../../api/bugs/bug-directory.ts';
 import { hasSettingsOf, nameSystem } from '../../api/bugs/project-bugs.ts';
 import { isPath } from '../../api/registry/find-system.ts';
-import type { UnappliedFile } from '../../reports/campaign/bug-summary.ts';
+import type { UnappliedFile } from '../../core/run/bug-summary.ts';
 import { systems } from '../../systems/index.ts';
 import type { CampaignScope } from './scopes.ts';
 

@@ -2,7 +2,7 @@ import { appendFileSync, cpSync, mkdtempSync, readFileSync, readdirSync, rmSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { campaign, merge } from '../../index.ts';
 import { smallCampaign } from '../testing/small-campaign.ts';
 
@@ -18,7 +18,7 @@ function comparable(summary: CampaignSummary): unknown {
     examples: group.examples.map((example) => ({ ...example, path: null })),
   }));
   const combinations = rest.combinations.map((each) => ({ ...each, seedsPerSecond: 0 }));
-  const bugs = rest.bugs?.map((bug) => ({
+  const bugs = rest.bugs.map((bug) => ({
     ...bug,
     example: { ...bug.example, path: null },
     otherExamples: bug.otherExamples?.map((other) => ({ ...other, path: other.path !== null })),

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { plural } from '../../reports/format.ts';
 import { openJournal } from '../../results/journal.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
@@ -7,6 +7,7 @@ import { UsageError } from '../../core/failure.ts';
 import { validateOptions } from '../../api/options/accept.ts';
 import type { Given } from '../../core/options/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
+import { claimDirectory } from '../../api/directory-owner.ts';
 import { findOrigin } from '../../api/saved-data/trust.ts';
 import {
   type SavedLine,
@@ -30,7 +31,6 @@ import { countRunsPerCombination } from '../request.ts';
 import { includesRun } from '../seed-shares.ts';
 import { iterateSeeds, parseSeeds } from '../seeds.ts';
 import { type Shard, parseShard } from '../shard.ts';
-import { hasReachedTimeLimit } from '../older-results.ts';
 import { completeEnding } from '../campaign-stop.ts';
 import { summarizeCampaign } from '../summarize.ts';
 import { writeSummary } from '../write-summary.ts';
@@ -77,6 +77,7 @@ export async function merge(call: MergeOptions): Promise<CampaignSummary> {
   );
   const scopes = await loadScopes(planners);
   const path = await createCampaignDirectory(store, plan);
+  await using _claim = await claimDirectory(path);
   if (origin.isLocal) await markAsLocal(path, campaignFile);
   onNote?.(`dtest merge · ${plural(parts.length, 'campaign')} · ${path}`);
   await writeResults(path, results, { signal, onProgress });
@@ -186,7 +187,7 @@ function isCutByTimeLimit(
   const limited = parts
     .filter(
       ({ summary, lines }) =>
-        summary !== null && hasReachedTimeLimit(summary) && countLines(lines) === summary.done,
+        summary?.reachedTimeLimit === true && countLines(lines) === summary.done,
     )
     .map(({ plan: { shard } }) => parseShard(shard));
   let seedAt = 0;

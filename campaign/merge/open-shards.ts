@@ -1,16 +1,15 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
-import { readJson } from '../../results/run-directory.ts';
 import { UsageError } from '../../core/failure.ts';
 import { type SavedCampaign, campaignFile, openCampaign } from '../campaign-directory.ts';
 import { detectKind, rejectOtherKind } from '../../results/kinds.ts';
+import { type CampaignEnd, readCampaignEnd } from '../read-campaign.ts';
 
 /** The campaign of one shard, loaded from disk. */
 export interface CampaignShard extends SavedCampaign {
   /** Null if the campaign did not finish. */
-  readonly summary: CampaignSummary | null;
+  readonly summary: CampaignEnd | null;
 }
 
 /**
@@ -50,8 +49,7 @@ async function findCampaigns(directory: string, depth: number): Promise<readonly
 }
 
 async function openShard(path: string): Promise<CampaignShard> {
-  const summary = await readJson(join(path, 'summary.json')).catch(() => null);
-  return { ...(await openCampaign('', path)), summary: summary as CampaignSummary | null };
+  return { ...(await openCampaign('', path)), summary: await readCampaignEnd(path) };
 }
 
 function assertSameCampaign(parts: readonly CampaignShard[]): void {
@@ -70,7 +68,9 @@ function assertSameCampaign(parts: readonly CampaignShard[]): void {
           hasCostlyStarts: _starts,
           hasNoDataFiles: _files,
           acceptedSizes: _sizes,
-          notTried: _notTried,
+          damagedSize: _damaged,
+          refusedSize: _refused,
+          obligations: _obligations,
           ...rest
         }) => rest,
       ),

@@ -7,6 +7,7 @@ import type { ResultLine } from '../result-line.ts';
 import { formatFingerprint } from '../saved-progress.ts';
 import { type LineReader, openLineReader } from './line-reader.ts';
 import type { CampaignShard } from './open-shards.ts';
+import { toResultLine } from '../read-campaign.ts';
 
 /** The results of several shards in campaign order, streamed from disk. */
 export interface OrderedResults extends Disposable {
@@ -33,11 +34,11 @@ export function indexResults(
   let known = 0;
   for (const [at, reader] of readers.entries()) {
     for (const { start, text } of readLines(reader)) {
-      const result = parseLine(text, files[at] ?? '') as ResultLine;
+      const result = toResultLine(parseLine(text, files[at] ?? ''));
       const position = positionOf(result);
       const before = lineOf(position);
       if (before !== undefined) {
-        assertSameResult(JSON.parse(before) as ResultLine, result);
+        assertSameResult(toResultLine(JSON.parse(before)), result);
         continue;
       }
       known++;
@@ -50,7 +51,7 @@ export function indexResults(
     *lines() {
       for (let position = 0; position < count; position++) {
         const text = lineOf(position);
-        if (text !== undefined) yield JSON.parse(text) as ResultLine;
+        if (text !== undefined) yield toResultLine(JSON.parse(text));
       }
     },
     [Symbol.dispose]() {

@@ -33,7 +33,7 @@ export interface WorkerStep {
 
 /** The final result of a worker. */
 export interface WorkerResult extends WorkerStep {
-  readonly schema: 1;
+  readonly schema: 2;
 }
 
 const pollIntervalMs = 5000;
@@ -111,7 +111,7 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
     clearInterval(pollTimer);
     await broker.presence.leave(name);
   }
-  return { schema: 1, runs };
+  return { schema: 2, runs };
 }
 
 /** Executes a batch, or reports why it cannot: this machine may lack a file or Docker, or not trust the system. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../core/testing/tries.ts';
 import type { EvidenceOperation } from '../../core/verdict/evidence.ts';
@@ -26,9 +26,9 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
   'a minimized history of a %s',
   (name) => {
     const model = createBundledModel(name);
-    it('is still not linearizable, and its evidence is consistent', () => {
+    it('is still not linearizable, and its evidence is consistent', async () => {
       let failed = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(shapes, (shape) => {
           const events = generateHistory(name, shape);
           for (const part of partitionHistory(historyOf(events), model)) {
@@ -61,10 +61,10 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
       expect(failed).toBeGreaterThan(tries(10));
     });
 
-    it('has no earlier violation, and no read that can be removed', () => {
+    it('has no earlier violation, and no read that can be removed', async () => {
       const isValid = ({ operations }: Partition): boolean =>
         createDecider(model, operations, 'porcupine').run(Infinity) === 'valid';
-      fc.assert(
+      await fc.assert(
         fc.property(shapes, (shape) => {
           const events = generateHistory(name, shape);
           for (const part of partitionHistory(historyOf(events), model)) {
@@ -85,8 +85,8 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
     });
 
     // Removing operations must not create a violation: the rest of a valid history is valid.
-    it('is linearizable if the whole history is', () => {
-      fc.assert(
+    it('is linearizable if the whole history is', async () => {
+      await fc.assert(
         fc.property(shapes, fc.nat(), fc.nat(), (shape, pick, kind) => {
           const events = generateHistory(name, { ...shape, mutations: 0 });
           for (const part of partitionHistory(historyOf(events), model)) {

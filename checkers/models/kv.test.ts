@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
@@ -22,7 +22,7 @@ it('the optional hooks do not change the verdict if updates have results', async
     call('append', ['c'], [null, { new: 'ac' }, { previous: 'b' }, { length: 2 }]),
   );
   const seen = new Set<string>();
-  const property = fc.asyncProperty(anyHistory(calls), async (events) => {
+  const property = fc.property(anyHistory(calls), async (events) => {
     const model = createModel('kv');
     const plain = { ...model };
     for (const hook of ['blind', 'effect', 'unobservable', 'view', 'origin'])

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Entry, EntryRange, EntryStep } from '../../core/history/entries.ts';
 import type { Op, OpEvent } from '../../core/history/event.ts';
@@ -213,7 +213,7 @@ function listEffects(
 it('agrees with trying every order, for both guarantees', async () => {
   const seen = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(fc.noBias(fc.nat()), async (seed) => {
+    fc.property(fc.noBias(fc.nat()), async (seed) => {
       const events = drawHistory(seed);
       const possible = [isPossible(events, false), isPossible(events, true)];
       const verdicts = [await check(events), await check(events, { scans: 'atomic' })];

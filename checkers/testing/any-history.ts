@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Key, OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { historyOf } from '../../core/history/history.ts';
 import { isLinearizable } from './brute-force.ts';
 import type { Monitor } from '../linearizability/monitors/index.ts';
@@ -63,10 +63,10 @@ export interface GeneratedHistory {
  * exhaustive search on random histories. Returns how many it found valid, found invalid or
  * declined.
  */
-export function compareWithExhaustive(
+export async function compareWithExhaustive(
   monitorCase: MonitorCase,
   numRuns: number,
-): Record<MonitorResult, number> {
+): Promise<Record<MonitorResult, number>> {
   const seen = { valid: 0, invalid: 0, declined: 0 };
   const property = fc.property(randomParts(monitorCase, 8), ({ model, history, parts }) => {
     let answer: MonitorResult = 'valid';
@@ -78,7 +78,7 @@ export function compareWithExhaustive(
     seen[answer]++;
     return answer === 'declined' || (answer === 'valid') === isLinearizable(history, model);
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
   return seen;
 }
 
@@ -90,10 +90,10 @@ export type Change = (part: Partition, pick: number) => Operations;
  * the general search on random sub-histories, including on the first return that cannot be
  * linearized. Returns how many it found valid, found invalid or declined.
  */
-export function compareWithSearch(
+export async function compareWithSearch(
   monitorCase: MonitorCase,
   { operations, numRuns, change }: { operations: number; numRuns: number; change: Change },
-): Record<MonitorResult, number> {
+): Promise<Record<MonitorResult, number>> {
   const seen = { valid: 0, invalid: 0, declined: 0 };
   const property = fc.property(
     randomParts(monitorCase, operations),
@@ -102,7 +102,7 @@ export function compareWithSearch(
       for (const part of parts) seen[assertAgreement(monitorCase, model, change(part, pick))]++;
     },
   );
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
   return seen;
 }
 

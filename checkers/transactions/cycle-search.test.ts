@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../core/testing/tries.ts';
 import type { DependencyKind } from '../../core/verdict/evidence.ts';
@@ -69,9 +69,9 @@ const isOrdered = (edges: readonly Edge[]): boolean =>
   edges.every(([from, to, kind]) => kindBit[kind] < kindBit.process || from < to);
 
 describe('cycle search', () => {
-  it('finds and rules out the same kinds as trying all cycles', () => {
+  it('finds and rules out the same kinds as trying all cycles', async () => {
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(anyGraph, ({ nodes, edges }) => {
         const sound = edges.filter((edge) => edge[0] !== edge[1] && isOrdered([edge]));
         const { found, undecided } = search(graphOf(nodes, sound));
@@ -98,8 +98,8 @@ describe('cycle search', () => {
     expect(seen.size).toBe(cycleBases.length * orders.length);
   });
 
-  it('returns real cycles with the correct classification', () => {
-    fc.assert(
+  it('returns real cycles with the correct classification', async () => {
+    await fc.assert(
       fc.property(anyGraph, ({ nodes, edges }) => {
         const graph = graphOf(nodes, edges);
         for (const [anomaly, { examples }] of search(graph).found) {
@@ -173,8 +173,8 @@ describe('waypoints', () => {
 });
 
 describe('strongly connected components', () => {
-  it('are the sets of nodes in which each reaches all others', () => {
-    fc.assert(
+  it('are the sets of nodes in which each reaches all others', async () => {
+    await fc.assert(
       fc.property(anyGraph, fc.integer({ min: 1, max: allKindsMask }), ({ nodes, edges }, mask) => {
         const { of } = findStrongComponents(graphOf(nodes, edges), mask);
         const reaches = Array.from({ length: nodes }, (_, at) => new Set([at]));

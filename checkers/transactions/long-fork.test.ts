@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { tries } from '../../core/testing/tries.ts';
 import { historyOf } from '../../core/history/history.ts';
@@ -51,11 +51,11 @@ it('is unknown for other operations', () => {
   expect(longFork.check(history)).toMatchObject({ valid: 'unknown' });
 });
 
-it('agrees with comparing all pairs, and accepts every snapshot isolation history', () => {
+it('agrees with comparing all pairs, and accepts every snapshot isolation history', async () => {
   const value = fc.constantFrom('_', '1');
   const sight = fc.tuple(value, value, value).map(([x, y, z]) => `rx${x} ry${y} rz${z}`);
   let violations = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(sight, { minLength: 1, maxLength: 5 }), (reads) => {
       const text = ['wx1', 'wy1', 'wz1', ...reads].join('\n');
       const masks = reads.map((read) => read.match(/[_1]/g) ?? []);

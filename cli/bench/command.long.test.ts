@@ -70,9 +70,7 @@ it('two systems are interleaved, and every round is checked, counted and saved',
     expect(round.serverCpuPerOperationUs).toBeGreaterThan(1);
     expect(round.busiestNodeCpuShare).toBeGreaterThanOrEqual(1 / 3);
     expect(round.busiestNodeCpuShare).toBeLessThanOrEqual(1);
-    expect(decodeLatencies([{ counts: round.counts, latencies: round.latencies }]).count).toBe(
-      round.counts.ok,
-    );
+    expect(decodeLatencies([{ latencies: round.latencies }]).count).toBe(round.counts.ok);
     const inWindows = round.windows
       .filter(({ atMs }) => atMs >= round.warmUpMs)
       .reduce((sum, { ok }) => sum + ok, 0);

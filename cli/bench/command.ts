@@ -4,13 +4,10 @@ import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
 import { allCellsFlag, ciFlags, flagsFor } from '../shared/flags.ts';
-import { type ParsedLine, givenOptions } from '../shared/given-options.ts';
-import { runFlags } from '../run/flags.ts';
-import { findIgnoredSystem } from '../shared/system-file.ts';
+import { givenOptions } from '../shared/given-options.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
 const { systems: systemsOption, ...otherOptions } = benchOptions;
-const inheritedOptions = ['nodes', 'quiet', 'seed', 'store', 'time', 'timeout'];
 
 export default class Bench extends TestCommand {
   static override readonly summary = 'Measure throughput and latency, with and without faults.';
@@ -18,9 +15,9 @@ export default class Bench extends TestCommand {
   static override readonly description = [
     'dtest measures every combination of the given values; a combination is called a cell. Each round runs on a new cluster. ' +
       'The rounds of different systems are interleaved, so a slowdown of the machine affects all of them.',
-    'All operations are recorded, and every round is checked for linearizability (a distributed hash table may return stale values). ' +
+    'All operations are recorded, and every round is checked for linearizability, or for the weaker guarantee that the system declares. ' +
       'The system "null" measures the load generator itself. A system may be named several times, with the same or different settings: raft raft:reads=lease.',
-    'Exit codes: 0 all rounds valid, 1 a round was invalid, 2 a round was inconclusive (or a gate, with --fail-inconclusive), 3 a --fail-on regression, 254 invalid arguments, 255 harness error.',
+    'Exit codes: 0 all rounds valid, 1 a round was invalid, 2 a round or a gate was inconclusive, 3 a --fail-on regression, 254 invalid arguments, 255 harness error.',
     'Ctrl-C removes the cluster, stops the benchmark and keeps the results so far. The exit code is then 2, unless a round was invalid.',
   ].join('\n\n');
 
@@ -32,7 +29,7 @@ export default class Bench extends TestCommand {
     "<%= config.bin %> <%= command.id %> raft paxos --slo 'p99<20ms'   # the highest rate that meets it",
     '<%= config.bin %> <%= command.id %> raft paxos --nemesis kill:leader,partition:isolate-leader --time 30s',
     '<%= config.bin %> <%= command.id %> raft raft:reads=lease --workload ycsb-b --nodes 3,5',
-    "<%= config.bin %> <%= command.id %> raft --rounds 8 --baseline bench-raft --fail-on 'throughput<-5%,p99>+10%'",
+    "<%= config.bin %> <%= command.id %> raft --rounds 8 --baseline bench-raft --fail-on 'throughput<-20%,p99>+30%'",
     '<%= config.bin %> <%= command.id %> null --concurrency 1,64   # the limits of dtest itself',
   ];
 
@@ -67,43 +64,37 @@ export default class Bench extends TestCommand {
   };
 
   protected async test(publisher: Publisher): Promise<TestOutcome> {
-    const { withConfigFile } = await import('../shared/config-file.ts');
-    const line = await withConfigFile(
-      (configured) => this.parse(Bench, [...configured, ...this.argv]),
-      { allowed: Object.keys(runFlags), takes: appliesToBench },
-    );
+    const { loadProject } = await import('../shared/project.ts');
+    const line = await this.parse(Bench);
+    const project = await loadProject();
     const { junit, markdown, quiet, system, verbose } = line.flags;
     await publisher.reserveFiles({ junit, markdown });
-    const { bench } = await import('../../benchmark/run/bench.ts');
+    const { benchConfigured } = await import('../../benchmark/run/bench.ts');
     const { createBenchOutcome } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeBench } = await import('./progress.ts');
-    const options = givenOptions(line, benchOptions);
-    const systems = [...(line.argv as string[]), ...String(system ?? '').split(',')];
-    const isQuiet = quiet || this.jsonEnabled();
-    if (systems.every((name) => name === '')) {
-      publisher.warnOfIgnoredSystem(findIgnoredSystem('--system'), isQuiet);
-    }
+    const { time, seed, store, world } = project.flags;
+    const options = {
+      time,
+      seed,
+      store,
+      // A project may run its tests in the simulator, but virtual time cannot be benchmarked.
+      world: world === 'sim' ? undefined : world,
+      ...givenOptions(line, benchOptions),
+    };
+    const named = [...(line.argv as string[]), ...String(system ?? '').split(',')];
+    const systems = named.some((name) => name !== '') ? named : [project.findDefaultSystem() ?? ''];
+    const isQuiet = quiet || project.output.quiet === true || this.jsonEnabled();
     const finished = await withProgress(
       {
         quiet: isQuiet,
         describe: describeBench,
         ending: 'removing the cluster; press Ctrl-C again to stop at once',
       },
-      (progress) => bench({ ...options, systems, ...progress }).catch(line.blame),
+      (progress) =>
+        benchConfigured({ ...options, systems, ...progress }, project.test).catch(project.blame),
     );
     const isGated = options.failOn !== undefined;
     return createBenchOutcome(finished, { isGated, verbose });
   }
-}
-
-/**
- * Returns whether a value of `dtest.config.ts` applies to a benchmark. The world and duration do.
- * Load, faults and system settings must be passed explicitly, because they define what is measured.
- */
-function appliesToBench(name: string, value: unknown, { argv }: ParsedLine): boolean {
-  if (name === 'system') return argv.length === 0;
-  // A project may run its tests in the simulator, but virtual time cannot be benchmarked.
-  if (name === 'world') return value !== 'sim';
-  return inheritedOptions.includes(name);
 }

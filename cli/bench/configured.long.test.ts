@@ -19,7 +19,7 @@ function project(config: string): string {
 
 it('a benchmark takes its world and duration from the configuration, but not its load', async () => {
   const where = "system: 'null', world: 'sim', nodes: 2, time: '1s', seed: 7, store: 'kept'";
-  const load = "quiet: true, concurrency: 3, nemesis: 'all', set: ['electionMs=300']";
+  const load = "quiet: true, concurrency: 3, nemesis: 'all'";
   const args = ['bench', '--concurrency', '2', '--rounds', '1', '--keys', '10'];
   const { stdout, stderr } = await inProcess(project(`{ ${where}, ${load} }`), args);
   expect(stderr).toBe('');

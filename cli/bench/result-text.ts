@@ -1,4 +1,3 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import { sumReasons } from '../../core/history/errors.ts';
 import type { Bench } from '../../core/run/bench.ts';
 import { describeSharedParameters } from '../../reports/benchmark/cell-labels.ts';
@@ -13,7 +12,7 @@ import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
 import { buildNetworkTable, networkCaption } from '../../reports/benchmark/network.ts';
 import { describeObjective } from '../../reports/benchmark/objectives.ts';
 import { describePinning, listNotes, listProblems } from '../../reports/benchmark/notes.ts';
-import type { Comparison } from '../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import {
   type TextOptions,
   formatComparison,
@@ -72,9 +71,7 @@ function factLines(bench: Bench, { path, problem, verbose }: BenchOutcome): stri
     `valid      ${valid.length} of ${plural(bench.rounds.length, 'round')}${verbose ? '' : '; --verbose prints every cell'}`,
     `saved      ${path}/bench.json`,
     ...(bench.rounds.length === 0 ? [] : [`report     ${problem ?? `${path}/bench-report.html`}`]),
-    ...(typeof bench.facts.world === 'string'
-      ? [`world      ${formatWorld(bench.facts.world)}`]
-      : []),
+    ...(typeof bench.facts.world === 'string' ? [`world      ${bench.facts.world}`] : []),
     ...(typeof bench.facts.worldFallback === 'string'
       ? [`warning    ${oneLine(bench.facts.worldFallback, 800)}`]
       : []),

@@ -12,7 +12,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readResults } from '../../campaign/testing/small-campaign.ts';
 import { smallRunArgs } from '../../campaign/testing/small-plan.ts';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { inProcess } from '../testing/in-process.ts';
 import { openTerminal } from '../testing/terminal.ts';
 import { skipReports } from '../../reports/testing/skip-reports.ts';
@@ -56,7 +56,7 @@ describe('dtest campaign', () => {
       ['kill', 3],
       ['partition', 3],
     ]);
-    expect(one.faults.every(({ bit }) => bit > 0)).toBe(true);
+    expect(one.faults.every(({ effective }) => effective > 0)).toBe(true);
     expect(resultsOf(one)).toEqual(resultsOf(other));
     expect(textOf(one.path, 'summary.html')).toContain('no failure in 6 runs of 2 combinations');
     expect(textOf(one.path, 'summary.md')).toContain('valid');
@@ -75,7 +75,7 @@ describe('dtest campaign', () => {
     expect(sizes).toEqual(sizes.toSorted((first, second) => first - second));
     const saved = group?.examples.filter(({ path }) => path !== null) ?? [];
     const smallestSeed = group?.examples[0]?.seed;
-    const ofBugs = summary.bugs?.map(({ example }) => example?.seed) ?? [];
+    const ofBugs = summary.bugs.map(({ example }) => example?.seed);
     expect(saved.map(({ seed }) => seed)).toEqual(
       expect.arrayContaining([1, 2, smallestSeed, ...ofBugs]),
     );

@@ -1,5 +1,6 @@
 import { Args } from '@oclif/core';
 import { tuneForSimulation } from '../../api/v8-flags.ts';
+import type { CampaignOptions } from '../../campaign/campaign.ts';
 import { campaignOptions } from '../../campaign/options.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
@@ -7,6 +8,7 @@ import { TestCommand } from '../shared/test-command.ts';
 import { ciFlags, flagsFor, verboseFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import { hideArgv } from '../shared/hide-argv.ts';
+import { assertOneSystem } from '../shared/system-file.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
 export default class Campaign extends TestCommand {
@@ -59,15 +61,20 @@ export default class Campaign extends TestCommand {
     const { junit, markdown, verbose, quiet, queue } = line.flags;
     hideArgv(queue as string | undefined, 'dtest campaign');
     await publisher.reserveFiles({ junit, markdown });
-    const { campaign } = await import('../../campaign/campaign.ts');
+    const { runCampaign } = await import('../../campaign/campaign.ts');
     const { createCampaignOutcome } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { collectChanges, describeCampaign, waitingText } = await import('./progress.ts');
-    const { chooseSystem } = await import('./choose-system.ts');
+    const { loadProject } = await import('../shared/project.ts');
     tuneForSimulation();
     const isQuiet = quiet || this.jsonEnabled();
-    const { ignored, ...chosen } = await chooseSystem(line, line.args.system);
-    publisher.warnOfIgnoredSystem(ignored, isQuiet);
+    assertOneSystem(line.args.system, line, 'systems');
+    const options = givenOptions(line, campaignOptions);
+    // A resumed campaign keeps the test that it began with.
+    const project = options.resume === undefined ? await loadProject() : undefined;
+    const system =
+      line.args.system ??
+      (options.systems === undefined ? project?.findDefaultSystem() : undefined);
     const summary = await withProgress(
       {
         quiet: isQuiet,
@@ -77,13 +84,14 @@ export default class Campaign extends TestCommand {
       },
       ({ onProgress, ...progress }) => {
         const update = collectChanges((state) => onProgress?.(state));
-        return campaign({
-          ...givenOptions(line, campaignOptions),
-          ...chosen,
+        const call: CampaignOptions = {
+          ...options,
+          ...(system !== undefined && { systems: [system] }),
           ...progress,
           onProgress: (step) => update({ step }),
           onTasks: (tasks) => update({ tasks }),
-        });
+        };
+        return runCampaign(call, project?.test ?? {}).catch(project?.blame);
       },
     );
     return createCampaignOutcome(summary, { verbose });

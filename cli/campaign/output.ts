@@ -1,4 +1,4 @@
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { renderCampaignJunit } from '../../reports/campaign/junit.ts';
 import { renderCampaignMarkdown } from '../../reports/campaign/markdown.ts';
 import { formatCampaign } from '../../reports/campaign/text.ts';

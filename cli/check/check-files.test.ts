@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { NotText } from '../../core/host/text-file.ts';
 import { BadInput } from '../../histories/bad-input.ts';
 import { NotKeyed } from '../../histories/events/keyed.ts';
-import { NotText } from '../../results/lines.ts';
 import { checkFiles } from './check-files.ts';
 import { UsageError } from '../../core/failure.ts';
 import { checkFlagsFor, filesOf } from '../testing/check-flags-for.ts';
@@ -99,7 +99,7 @@ describe('the input', () => {
     const { text, exitCode, json } = await checkFiles(paths, checkFlagsFor());
     expect(text.split('\n').at(-1)).toBe('3 files: 1 valid, 1 invalid, 1 unknown');
     expect(exitCode).toBe(1);
-    expect(json).toMatchObject({ schema: 1, valid: 'invalid' });
+    expect(json).toMatchObject({ schema: 2, valid: 'invalid' });
   });
 
   it('may be many invalid files, of which the text explains five and --json all', async () => {
@@ -172,7 +172,7 @@ describe('unreadable input', () => {
   };
 
   it.each<[string, string | Uint8Array, new (...all: never[]) => Error, string]>([
-    ['a damaged byte', damaged(valid, 70, 0xff), NotText, 'damaged:2: expected UTF-8 text, got'],
+    ['a damaged byte', damaged(valid, 70, 0xff), NotText, 'damaged: expected UTF-8 text, got'],
     [
       'a damaged bracket',
       damaged(valid, 0, 0x28),

@@ -42,7 +42,7 @@ export interface CheckFlags extends Given<typeof checkOptions> {
 
 /** The `--json` output (docs/schema/check.json). */
 export interface CheckJson extends Pick<CheckResult, 'valid'> {
-  readonly schema: 1;
+  readonly schema: 2;
   readonly files: readonly CheckedFile[];
   readonly unreadable: readonly UnreadableFile[];
 }
@@ -119,7 +119,7 @@ function createOutcome(
       const total = paths.length > 1 ? [[formatTotals(outcomes), ...advice].join('\n')] : [];
       return [...results, ...total].join(flags.quiet ? '\n' : '\n\n');
     },
-    json: { schema: 1, valid, files: checkedFiles, unreadable } satisfies CheckJson,
+    json: { schema: 2, valid, files: checkedFiles, unreadable } satisfies CheckJson,
     renderJunit: (outcome) => checkJunit(report, outcome),
     renderMarkdown: (outcome) => checkMarkdown(report, outcome),
     listNotices: () => checkNotices(checkedFiles, unreadable),

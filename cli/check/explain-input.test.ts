@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, expect, it } from 'vitest';
 import { explainInputs } from './explain-input.ts';
+import { expectFits } from '../shared/ci/testing/schemas.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'dtest-explain-input-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -26,13 +26,7 @@ it('shows the roles, the first records and what is unrecognized', async () => {
   expect(text).toContain('process 6 ok get, output null, at 5 ms');
   expect(text).toContain('next: use --write-mapping');
   expect(exitCode).toBe(2);
-  const schema = readFileSync(
-    join(import.meta.dirname, '../../docs/schema/check-input.json'),
-    'utf8',
-  );
-  const validate = new Ajv2020().compile(JSON.parse(schema) as object);
-  validate(JSON.parse(JSON.stringify(json)));
-  expect(validate.errors).toBe(null);
+  expectFits('check-input.json', json);
 });
 
 it('applies a mapping file', async () => {

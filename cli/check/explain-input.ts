@@ -10,7 +10,7 @@ import type { CommandOutcome } from '../shared/outcome.ts';
 
 /** The `--json` output (docs/schema/check-input.json). */
 export interface ExplainInputJson {
-  readonly schema: 1;
+  readonly schema: 2;
   readonly files: readonly ExplainedInput[];
   readonly stopped: readonly { readonly file: string; readonly reason: string }[];
 }
@@ -46,7 +46,7 @@ export async function explainInputs(
       ...files.map(formatExplanation),
       ...stopped.map(({ file, reason }) => `${file}: ${reason}`),
     ].join('\n\n'),
-    json: { schema: 1, files, stopped } satisfies ExplainInputJson,
+    json: { schema: 2, files, stopped } satisfies ExplainInputJson,
     exitCode: isReadable
       ? exitCodeOf(isUnderstood ? 'valid' : 'unknown', true)
       : exitCodes.badInput,

@@ -12,11 +12,11 @@ export async function exportFile(
   const outcome = await exportHistory(paths, { ...options, signal: interrupt.signal });
   const { output = null } = options;
   if ('result' in outcome) {
-    return { json: { schema: 1, exported: paths[0], output }, exitCode: exitCodes.valid };
+    return { json: { schema: 2, exported: paths[0], output }, exitCode: exitCodes.valid };
   }
   const consequence = output === null ? 'the export is incomplete' : `${output} was not written`;
   return {
-    json: { schema: 1, exported: null, output, stopped: outcome.stopped },
+    json: { schema: 2, exported: null, output, stopped: outcome.stopped },
     exitCode: exitCodeOf('unknown', true),
     unwritten: [`${consequence}: ${outcome.stopped}`],
   };

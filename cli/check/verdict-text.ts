@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import type { Validity, Verdict } from '../../core/verdict/verdict.ts';
 import { count, plural } from '../../reports/format.ts';
 import type { CheckedFile } from '../../api/check/check-source.ts';
@@ -47,6 +48,8 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
   if (stoppedBy !== undefined) return stoppedBy === 'timeout' ? ['raise --timeout'] : [];
   // The advice concerns all files, and follows the last one.
   if (verdict.details?.mayBePart === true) return [];
+  if (verdict.checker === 'run')
+    return [`dtest report ${shellQuote(dirname(file))} explains the run`];
   const other =
     model === null
       ? '--checker NAME chooses another checker (dtest list checkers)'

@@ -42,7 +42,7 @@ export async function writeMapping(
   if ('stopped' in outcome) {
     return {
       text: escapeLine(`${path} was not written: ${outcome.stopped}`),
-      json: { schema: 1, mapping: null, stopped: outcome.stopped },
+      json: { schema: 2, mapping: null, stopped: outcome.stopped },
       exitCode: exitCodeOf('unknown', true),
     };
   }
@@ -55,7 +55,7 @@ export async function writeMapping(
   ];
   return {
     text: lines.map(escapeLine).join('\n'),
-    json: { schema: 1, mapping: path, gaps, command },
+    json: { schema: 2, mapping: path, gaps, command },
     exitCode: 0,
   };
 }

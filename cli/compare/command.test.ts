@@ -18,7 +18,7 @@ describe('dtest compare', () => {
   });
 
   it('prints nothing but the comparison as JSON', async () => {
-    const { stdout } = await dtest(compare, '--json', '--figures', 'p50,p99');
+    const { stdout } = await dtest(compare, '--json', '--metrics', 'p50,p99');
     const comparison = JSON.parse(stdout) as { readonly rows: readonly { figure: string }[] };
     expect(new Set(comparison.rows.map(({ figure }) => figure))).toEqual(new Set(['p50', 'p99']));
     expect(comparison).not.toHaveProperty('sources');

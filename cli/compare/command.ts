@@ -15,13 +15,13 @@ export default class Compare extends TestCommand {
       'The intervals of the headline and the gates hold together with 95 % confidence.',
     'With a single benchmark, its other systems are compared with the first. Runs joined by commas are treated as repetitions of one configuration. ' +
       'A gate (--fail-on) fails if the measured change exceeds its limit and is a significant regression.',
-    'Exit codes: 0 no gate failed, 1 a compared run is invalid, 2 a gate could not be evaluated for every cell (or is inconclusive, with --fail-inconclusive), 3 a gate failed, 254 invalid arguments.',
+    'Exit codes: 0 all results are valid and all gates met, 1 a compared result is invalid, 2 a compared result or a gate is inconclusive, 3 a gate failed, 254 invalid arguments.',
   ].join('\n\n');
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %> register-raft register-paxos   # the newest run of each',
     '<%= config.bin %> <%= command.id %> bench-raft-paxos   # systems of one benchmark',
-    "<%= config.bin %> <%= command.id %> baseline/bench.json bench-raft --fail-on 'throughput<-5%,p99>+10%'",
+    "<%= config.bin %> <%= command.id %> baseline/bench.json bench-raft --fail-on 'throughput<-20%,p99>+30%'",
     '<%= config.bin %> <%= command.id %> store/old/1,store/old/2,store/old/3 store/new/1,store/new/2,store/new/3',
     '<%= config.bin %> <%= command.id %> bench-raft bench-paxos --metrics all --html compare.html --markdown comment.md',
   ];

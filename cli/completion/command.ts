@@ -27,6 +27,6 @@ export default class Completion extends BaseCommand {
     const { args } = await this.parse(Completion);
     const script = shells[args.shell as Shell](listCompletions(this.config.commands));
     this.say(script);
-    return { schema: 1, shell: args.shell, script };
+    return { schema: 2, shell: args.shell, script };
   }
 }

@@ -1,5 +1,4 @@
 import type { Command } from '@oclif/core';
-import { storedForbid } from '../../histories/check/checker-options.ts';
 
 /** The flags and values that a shell can complete for a command. */
 export interface CommandCompletions {
@@ -34,10 +33,7 @@ export function listCompletions(
           char: flag.char,
           summary: firstSentence(flag.summary ?? flag.description ?? ''),
           takesValue: flag.type === 'option',
-          values:
-            flag.type === 'option'
-              ? (flag.options ?? []).filter((value) => value !== storedForbid)
-              : [],
+          values: flag.type === 'option' ? (flag.options ?? []) : [],
         })),
       values: Object.values(args)[0]?.options ?? [],
     }))

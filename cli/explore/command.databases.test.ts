@@ -2,7 +2,7 @@ import { cpSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { forgetSecrets } from '../../core/secrets/mask.ts';
-import type { Exploration } from '../../reports/exploration/exploration.ts';
+import type { Exploration } from '../../core/run/exploration.ts';
 import { expectFits } from '../shared/ci/testing/schemas.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 

@@ -64,11 +64,16 @@ export default class Explore extends TestCommand {
     const { exploreScenarios } = await import('../../explore/explore.ts');
     const { loadScenarios } = await import('../../explore/load-file.ts');
     const { showExploration } = await import('./output.ts');
+    const { loadProject } = await import('../shared/project.ts');
+    const project = await loadProject();
     const { file } = line.args;
-    const options = { ...givenOptions(line, exploreOptions), file };
+    const options = { ...givenOptions(line, exploreOptions), file, configured: project.test };
     const quiet = line.flags.quiet || this.jsonEnabled();
     return await showExploration(quiet, async (progress) =>
-      exploreScenarios(file, await loadScenarios(file, scenario), { ...options, ...progress }),
+      exploreScenarios(file, await loadScenarios(file, scenario), {
+        ...options,
+        ...progress,
+      }).catch(project.blame),
     );
   }
 }

@@ -2,7 +2,7 @@ import { Console } from 'node:console';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { createPinFormat, formatCommand } from '../../explore/inputs.ts';
 import { toPortable } from '../../explore/save.ts';
-import type { Exploration } from '../../reports/exploration/exploration.ts';
+import type { Exploration } from '../../core/run/exploration.ts';
 import { renderExplorationJunit } from '../../reports/exploration/junit.ts';
 import { renderExplorationMarkdown } from '../../reports/exploration/markdown.ts';
 import { formatExploration } from '../../reports/exploration/text.ts';

@@ -45,7 +45,6 @@ export default class Init extends BaseCommand {
     }),
     curl: Flags.string({
       helpGroup: 'System',
-      aliases: ['call'],
       multiple: true,
       multipleNonGreedy: true,
       helpValue: 'COMMAND',

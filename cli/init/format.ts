@@ -36,11 +36,12 @@ export function formatInitResult({
 }
 
 /** Formats the result of `dtest init --ci`. */
-export function formatWorkflowResult({ written, command, build }: WorkflowResult): string {
+export function formatWorkflowResult({ written, command, build, open }: WorkflowResult): string {
   return [
     `wrote ${written.join(', ')}`,
     `  found    the workflow runs dtest ${command}${command === 'run' ? ', because the simulator cannot run this system' : ''}`,
     ...(build.length === 0 ? [] : [`  guessed  the build: ${build.join('; ')}`]),
+    ...open.map((each) => `  open     ${each}`),
     '',
     'next  review these files, and commit them with the system file',
   ].join('\n');

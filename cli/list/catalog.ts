@@ -3,7 +3,6 @@ import { type CheckerEntry, checkers } from '../../checkers/index.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import { formatDefault } from '../../core/options/settings.ts';
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import { type Nemesis, listSupportingWorlds } from '../../core/faults/nemesis.ts';
 import { faultAliases, findFaultGroup, listFaultAliases } from '../../nemesis/catalog.ts';
 import type { System } from '../../core/system/system.ts';
@@ -173,9 +172,7 @@ function describeFault(nemesis: Nemesis): Entry {
     more: [
       `variants: ${variants.map((variant) => `${name}:${variant}`).join(', ')}`,
       ...aliases.map((alias) => `alias: ${alias} (${faultAliases[alias]?.join(' or ') ?? name})`),
-      ...groupMechanisms(nemesis).map(
-        ({ worlds, means }) => `${worlds.map(formatWorld).join(', ')}: ${means}`,
-      ),
+      ...groupMechanisms(nemesis).map(({ worlds, means }) => `${worlds.join(', ')}: ${means}`),
       ...(requires?.prerequisites === undefined ? [] : [`requires ${requires.prerequisites}`]),
       ...(effects?.violatesAssumption === undefined
         ? []
@@ -198,8 +195,7 @@ async function listWorlds(): Promise<Entry[]> {
     worldNames.map(async (name) => {
       const reason = await (await loadWorld(name)).unavailable();
       const summary = reason === null ? 'available' : `not available: ${reason}`;
-      const aliases = formatWorld(name) === name ? [] : [formatWorld(name)];
-      return { name, summary, aliases, available: reason === null, more: [] };
+      return { name, summary, aliases: [], available: reason === null, more: [] };
     }),
   );
 }

@@ -1,4 +1,3 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import { faultAliases, faultGroups } from '../../nemesis/catalog.ts';
 import { terminalWidth, textTable } from '../../reports/text-table.ts';
 import { wrapIndented } from '../../reports/wrap.ts';
@@ -13,7 +12,7 @@ export function formatOverview(catalog: Catalog): string {
     label.padEnd(overviewMargin) + wrapIndented(text, overviewMargin, terminalWidth);
   const names = (kind: string): string => {
     const entries = catalog[kind] ?? [];
-    return row(kind, entries.map((entry) => formatName(kind, entry)).join(', '));
+    return row(kind, entries.map((entry) => entry.name).join(', '));
   };
   return [
     names('systems'),
@@ -48,7 +47,7 @@ function formatEntries(kind: string, entries: readonly Entry[]): string {
   const hasAnomalies = kind === 'bugs' || kind === 'findings';
   return textTable(
     [{ title: 'name' }, { title: hasAnomalies ? 'anomaly' : 'description' }],
-    entries.map((entry) => [formatName(kind, entry), entry.anomaly ?? entry.summary]),
+    entries.map((entry) => [entry.name, entry.anomaly ?? entry.summary]),
   );
 }
 
@@ -59,7 +58,7 @@ function formatFaults(entries: readonly Entry[]): string {
       .map(({ name, summary, worlds = [] }, index) => [
         index === 0 ? group : '',
         name,
-        `${summary} (${worlds.map(formatWorld).join(', ')})`,
+        `${summary} (${worlds.join(', ')})`,
       ]),
   );
   const aliases = Object.entries(faultAliases).map(([name, faults]) => [name, faults.join(' or ')]);
@@ -74,15 +73,11 @@ export function formatDetails(catalog: Catalog): string {
   const blocks = Object.entries(catalog).flatMap(([kind, entries]) =>
     entries.map((entry) =>
       [
-        `${formatName(kind, entry)} (${kind.replace(/s$/, '')})`,
+        `${entry.name} (${kind.replace(/s$/, '')})`,
         `  ${wrapIndented(entry.summary, 2, terminalWidth)}`,
         ...entry.more.map((line) => `  ${wrapIndented(line, 6, terminalWidth)}`),
       ].join('\n'),
     ),
   );
   return blocks.join('\n\n');
-}
-
-function formatName(kind: string, { name }: Entry): string {
-  return kind === 'worlds' ? formatWorld(name) : name;
 }

@@ -12,7 +12,7 @@ describe('dtest list', () => {
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
     for (const kind of Object.keys(json)) expect(text).toMatch(new RegExp(`^${kind}\\b`, 'm'));
     expect(text).toContain('existing');
-    expect(json.worlds?.map(({ name }) => name)).toContain('there');
+    expect(json.worlds?.map(({ name }) => name)).toContain('existing');
   });
 
   it('prints a table of one kind, without details', async () => {

@@ -7,7 +7,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RememberResult } from '../../api/bugs/remember.ts';
 import type { ReplayResult } from '../../api/replay/replay.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 
@@ -38,7 +38,7 @@ export default defineSystem({
 const campaign = (flags: string) =>
   json<CampaignSummary>(`campaign --systems ./journal.system.mts ${load} ${flags}`);
 const replay = (path: string, flags = '') => json<ReplayResult>(`replay ${flags}`.trim(), path);
-const listBugs = ({ bugs = [] }: CampaignSummary) =>
+const listBugs = ({ bugs }: CampaignSummary) =>
   bugs.map(({ status, identity }) => `${status} ${identity.after ?? identity.failure}`);
 
 describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simulated bug', () => {
@@ -53,7 +53,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     build('UNSYNCED', 'DROP_ONE_IN=2');
     const first = await campaign(flags);
     expect(listBugs(first)).toEqual(['new wrong result', 'new power loss']);
-    const { path, bugNumber } = first.bugs![1]!.example!;
+    const { path, bugNumber } = first.bugs[1]!.example!;
 
     build('UNSYNCED');
     const { path: file } = await json<RememberResult>(
@@ -95,13 +95,15 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
   });
 
   it('that is approximate is known only where it can occur, or where it logs its line', async () => {
-    const flags = '--nemesis kill,pause --nemesis-interval 300ms --seeds 2..9';
+    const flags = '--nemesis kill --nemesis-interval 300ms --seeds 2..9';
     build('FORGETFUL');
     expect(listBugs(await campaign(flags))).toEqual(['new wrong result']);
     const { bug, path } = await json<RememberResult>('remember --budget 60');
     expect(bug.needs).toEqual(['restart']);
     const known = await campaign(flags);
-    expect(known.valid).toBe('valid');
+    // Every kill shows the known bug, so no run could have shown what else a kill breaks.
+    expect([known.valid, listBugs(known)]).toEqual(['unknown', ['known wrong result']]);
+    expect(known.reason).toContain('not tried: kill');
     expect(known.reason).toContain('another bug could be among them');
     expect(known.bugs).toMatchObject([{ avoidingRuns: 4 }]);
     expect(known.faults.find(({ fault }) => fault === 'kill')?.runs).toBeLessThanOrEqual(4);
@@ -115,9 +117,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
       isNew: false,
       bug: { logLine: 'skipped record', needs: ['restart'] },
     });
-    expect((await campaign(flags)).reason).toMatch(
-      /^no new bug .*; also 1 known bug(?!.*by symptom)/u,
-    );
+    expect((await campaign(flags)).reason).toMatch(/; also 1 known bug(?!.*by symptom)/u);
     expect((await replay(path)).reason).toContain('the bug is still there');
 
     build('DROP_ONE_IN=1');
@@ -128,7 +128,12 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     build('DROP_ONE_IN=1');
     const system = writeSystem('store/nested/journal', "'../../journal'");
     await dtest(`campaign --systems ./${system} ${load} --nemesis none --seeds 1..2`);
-    const { confirmCommand } = await json<RememberResult>('remember --budget 4');
+    const refused = await dtest('remember --budget 4');
+    expect([refused.exitCode, refused.stderr]).toEqual([
+      254,
+      expect.stringContaining('would cover every wrong result'),
+    ]);
+    const { confirmCommand } = await json<RememberResult>('remember --budget 4 --log-line cache');
     expect(confirmCommand).toContain('--system');
     expect((await dtest(confirmCommand.replace('dtest ', ''))).exitCode).toBe(1);
   });
@@ -137,7 +142,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     build('DROP_ONE_IN=12');
     const { bugs, done } = await campaign('--nemesis none --seeds 1..200 --fail-fast');
     expect(done).toBeGreaterThan(2);
-    const again = await replay(bugs![0]!.example!.path!);
+    const again = await replay(bugs[0]!.example!.path!);
     expect(again.notes).toEqual(['the same history, byte for byte']);
 
     build('EDITED');

@@ -42,7 +42,7 @@ export function outputRemember(remembered: RememberResult): CommandOutcome {
     `commit     ${oneLine(path, 500)}`,
     `confirm    ${oneLine(confirmCommand, 2000)}${isOverBudget ? ` --budget ${budget}` : ''}`,
   ].join('\n');
-  return { text, json: { schema: 1, ...remembered }, exitCode: exitCodes.valid };
+  return { text, json: { schema: 2, ...remembered }, exitCode: exitCodes.valid };
 }
 
 /** Formats the progress: `measuring the best plan · 3 of 7 runs failed · 31 runs in all`. */

@@ -16,7 +16,7 @@ export default class Replay extends TestCommand {
       'On a real cluster a failure may not recur every time; --times measures how often it does, ' +
       'with a 95 % Wilson confidence interval. In the simulator, ' +
       'each repetition after the first uses another seed with the same operations and faults.',
-    'If a simulated or remembered failure does not recur, dtest tries as many further runs as its recorded rate demands, so that a bug that is still there passes with a probability below 5 %. If --budget is too small for that, the verdict is UNKNOWN. The file of a remembered bug is marked as fixed once its fix is confirmed.',
+    'If a failure does not recur, dtest tries as many further runs as its recorded rate demands, so that a bug that is still there passes with a probability below 5 %. If --budget is too small for that, the verdict is UNKNOWN. The file of a remembered bug is marked as fixed once its fix is confirmed.',
     '--set, --system and --world change the run, for example to confirm a fix. dtest exits with code 1 if at least one repetition fails. A replay that lost a fault, left operations unsent or was interrupted is UNKNOWN, with code 2.',
     'Of an exploration, the failed cases run again, and the output is that of `dtest explore`.',
   ].join('\n\n');

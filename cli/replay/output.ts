@@ -54,7 +54,7 @@ export function createReplayOutcome(
     reason: reason ?? (only && run?.results.reason) ?? formatRate(replayed),
     text: [...lines, ...notes, ...unwritten].join('\n'),
     json: {
-      schema: 1,
+      schema: 2,
       times,
       failures,
       ...(replayed.inconclusive !== undefined && { inconclusive: replayed.inconclusive }),

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
-import { readBench } from '../../benchmark/compare/command/sources.ts';
+import { readBench } from '../../benchmark/run/read-bench.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 import { hasComparableSubjects } from '../../benchmark/run/baseline.ts';
@@ -13,7 +13,7 @@ export async function reportBench(
   path: string,
   { open, verbose }: { readonly open: boolean; readonly verbose: boolean },
 ): Promise<CommandOutcome> {
-  const { bench } = await readBench(path);
+  const bench = await readBench(path);
   const problem = await renderReport(bench, { path });
   if (open && problem === null) await openInBrowser(join(path, 'bench-report.html'));
   const comparison = hasComparableSubjects(bench) ? compareSubjects(bench, path) : null;

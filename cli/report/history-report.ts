@@ -43,7 +43,7 @@ export async function reportHistory(
   // The exit code reflects the rendering of the report, not the verdict.
   return {
     text: isWritten ? `${text}\n\nreport  ${path}` : text,
-    json: { schema: 1, path, ...checked },
+    json: { schema: 2, path, ...checked },
     exitCode: exitCodes.valid,
     unwritten,
   };

@@ -1,9 +1,6 @@
 import { join } from 'node:path';
 import type { Results } from '../../core/run/run.ts';
 import { formatSummary } from '../../reports/summary.ts';
-import type { Execution } from '../../runner/execution.ts';
-import { noPhaseFinished } from '../../runner/phases/outcomes.ts';
-import { abortedReason } from '../../results/saved-results.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
 import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
@@ -13,7 +10,7 @@ import { isHistoryFile } from '../../api/run/history-file.ts';
 import { reportBench } from './bench-report.ts';
 import { type HistoryReportRequest, reportHistory } from './history-report.ts';
 import { findResult } from '../../results/kinds.ts';
-import { checkRun } from '../../api/run/saved-run.ts';
+import { checkUnfinishedRun } from '../../api/run/check-unfinished.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
 import { renderReports } from '../../api/run/render-reports.ts';
 import { runJson } from '../run/run-json.ts';
@@ -26,9 +23,10 @@ import {
   openRun,
   readStatusSamples,
 } from '../../api/run/open-run.ts';
-import { openExploration, writeReports } from '../../explore/save.ts';
+import { writeReports } from '../../explore/save.ts';
 import { createExplorationOutcome } from '../explore/output.ts';
 import { loadParts } from '../../api/registry/parts.ts';
+import { readExploration } from '../../explore/read-exploration.ts';
 
 export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
@@ -52,7 +50,7 @@ export async function generateReport(
 }
 
 async function reportExploration(path: string, { open }: ReportRequest): Promise<CommandOutcome> {
-  const exploration = await openExploration(path);
+  const exploration = await readExploration(path);
   const unwritten = await writeReports(exploration);
   if (open && unwritten.length === 0) await openInBrowser(join(path, 'report.html'));
   return { ...createExplorationOutcome(exploration), exitCode: exitCodes.valid, unwritten };
@@ -109,28 +107,7 @@ async function admitIfPossible(
 
 /** Checks the history of an admitted run that was aborted before its verdict, and saves the results. */
 export async function checkAbortedRun(saved: SavedRun): Promise<Results> {
-  let lastNs = 0;
-  for (const { timeNs } of saved.history.events()) lastNs = timeNs;
-  const { plan } = saved.test;
-  const parts = await loadParts(plan);
-  const { workload } = parts;
-  // Bundled checkers know that the final reads are missing. A custom one may take lag for a loss.
-  const mayLag =
-    workload.hasCustomChecker === true && workload.guarantee?.(plan).mayHoldLater !== undefined;
-  const execution: Execution = {
-    history: saved.history,
-    statusSamples: await readStatusSamples(saved.directory),
-    mainEndNs: Math.min(lastNs, plan.timeMs * 1e6),
-    facts: saved.test.facts,
-    phases: noPhaseFinished,
-    settling: mayLag ? { outcome: 'interrupted', afterMs: 0, polls: 0 } : undefined,
-    outside: [],
-    unissued: 0,
-    cutShort: abortedReason,
-    invariantViolations: [],
-  };
-  const checked = await checkRun(plan, execution, { directory: saved.directory, parts });
-  const results = { ...checked, isAborted: true } as const;
-  await writeJson(join(saved.directory.path, resultsFile), { schema: 1, ...results });
+  const results = await checkUnfinishedRun(saved, await loadParts(saved.test.plan));
+  await writeJson(join(saved.directory.path, resultsFile), { schema: 2, ...results });
   return results;
 }

@@ -71,7 +71,7 @@ describe('an exploration without a schema field', () => {
     expect((await dtest('replay', path)).stderr).toContain('add --system FILE');
   });
 
-  it.each([{ schema: 2 }, { valid: 'fine' }, { scenarios: [{}] }, { inputs: null }])(
+  it.each([{ schema: 3 }, { valid: 'fine' }, { scenarios: [{}] }, { inputs: null }])(
     'is rejected with %j',
     async (change) => {
       const changed = write('changed/exploration.json', JSON.stringify({ ...saved, ...change }));

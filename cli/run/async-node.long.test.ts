@@ -37,7 +37,8 @@ it.each(['sim', 'local'])(
 it('an invariant sees the described state, and the explanation quotes the console', async () => {
   const file = saveNode(
     'counting',
-    `main(env) {
+    `baseline: false,
+    main(env) {
       const seen = new Set();
       env.serve(({ value }) => { console.log('handling', value); seen.add(value); });
       return () => ({ seen });

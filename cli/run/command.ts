@@ -3,11 +3,13 @@ import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
 import { formatArguments } from '../../api/options/arguments.ts';
+import { type RunFlags, runOptions } from '../../api/plan/options.ts';
+import type { RunOptions } from '../../api/run/run.ts';
 import { tryOptions } from '../../api/try/options.ts';
-import { givenOptions, isSpecified } from '../shared/given-options.ts';
+import { givenOptions } from '../shared/given-options.ts';
 import type { CommonFlags } from '../shared/help.ts';
 import { runFlags } from './flags.ts';
-import { assertOneSystem, findIgnoredSystem } from '../shared/system-file.ts';
+import { assertOneSystem } from '../shared/system-file.ts';
 import type { ReportFiles } from '../shared/ci/output-files.ts';
 
 export default class Run extends TestCommand {
@@ -61,33 +63,25 @@ export default class Run extends TestCommand {
   };
 
   protected override async guessReportFiles(): Promise<ReportFiles> {
-    const { readConfiguredText } = await import('../shared/config-file.ts');
-    const read = (key: 'junit' | 'markdown') => readConfiguredText(key).catch(() => undefined);
-    return {
-      junit: await read('junit'),
-      markdown: await read('markdown'),
-      ...(await super.guessReportFiles()),
-    };
+    const { loadProject } = await import('../shared/project.ts');
+    const { junit, markdown } = (await loadProject().catch(() => null))?.output ?? {};
+    return { junit, markdown, ...(await super.guessReportFiles()) };
   }
 
   protected async test(publisher: Publisher): Promise<TestOutcome> {
-    const { withConfigFile } = await import('../shared/config-file.ts');
+    const { loadProject } = await import('../shared/project.ts');
     const { isPath } = await import('../../api/registry/find-system.ts');
-    const typed = await this.parse(Run);
-    const isFileFirst = isPath(typed.args.workload ?? '');
-    const workload = isFileFirst ? typed.args.system : typed.args.workload;
-    const file = isFileFirst ? typed.args.workload : typed.args.system;
-    assertOneSystem(file, typed, 'system');
-    const given = file === undefined ? this.argv : [`--system=${file}`, ...this.argv];
-    const line = await withConfigFile((configured) => this.parse(Run, [...configured, ...given]), {
-      allowed: Object.keys(runFlags),
-      // Faults from the configuration apply only if the command line names none.
-      takes: (name, _value, typed) =>
-        !(/^nemesis(?!-intensity)/.test(name) && isSpecified(typed, 'nemesis-file')) &&
-        !(name === 'nemesis-file' && isSpecified(typed, 'nemesis')),
-    });
-    const { flags, blame } = line;
-    const { verify, junit, markdown, quiet, verbose, json: _, ...options } = flags;
+    const line = await this.parse(Run);
+    const isFileFirst = isPath(line.args.workload ?? '');
+    const workload = isFileFirst ? line.args.system : line.args.workload;
+    const file = isFileFirst ? line.args.workload : line.args.system;
+    assertOneSystem(file, line, 'system');
+    const project = await loadProject();
+    const { output } = project;
+    const { junit = output.junit, markdown = output.markdown } = line.flags;
+    const verify = line.flags.verify || output.verify === true;
+    const verbose = line.flags.verbose || output.verbose === true;
+    const isQuiet = line.flags.quiet || output.quiet === true || this.jsonEnabled();
     await publisher.reserveFiles({ junit, markdown });
     const { runAndAnnounce } = await import('../../api/run/run.ts');
     const { assertVerifiable, verifyRun } = await import('../../api/run/verify.ts');
@@ -95,23 +89,25 @@ export default class Run extends TestCommand {
     const { listNextStep } = await import('./next-step.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeRun } = await import('../shared/progress-line.ts');
-    if (verify) assertVerifiable(String(options.world));
-    const isQuiet = quiet || this.jsonEnabled();
-    if (!isSpecified(line, 'system')) {
-      publisher.warnOfIgnoredSystem(findIgnoredSystem('--system'), isQuiet);
-    }
+    const options = givenOptions(line, runOptions) as RunOptions & RunFlags;
+    const system = file ?? options.system ?? project.findDefaultSystem();
+    if (verify) assertVerifiable(options.world ?? project.flags.world ?? runOptions.world.default);
     const { run, problems, interrupted } = await withProgress(
       { quiet: isQuiet, describe: describeRun },
       (progress) =>
-        runAndAnnounce({ ...options, workload, ...progress }, (saved) => {
-          // The check of determinism can still fail.
-          if (!verify) publisher.announce(createRunOutcome(saved, { verbose, notes: [] }));
-        }).catch(blame),
+        runAndAnnounce(
+          { ...options, system, workload, ...progress },
+          (saved) => {
+            // The check of determinism can still fail.
+            if (!verify) publisher.announce(createRunOutcome(saved, { verbose, notes: [] }));
+          },
+          project.flags,
+        ).catch(project.blame),
     );
     const verified = verify && !interrupted ? [await verifyRun(run)] : [];
-    const { nodes, set } = givenOptions(line, tryOptions);
+    const { nodes, set } = options;
     const common = formatArguments(tryOptions, { nodes, set });
-    const test = { system: String(options.system), workload, flags: common };
+    const test = { system: system ?? run.plan.system, workload, flags: common };
     const isOpen = interrupted && run.results.valid !== 'invalid';
     const next = isOpen ? [] : await listNextStep(run, test);
     return createRunOutcome(run, { verbose, notes: [...verified, ...problems, ...next] });

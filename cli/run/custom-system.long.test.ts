@@ -10,7 +10,7 @@ interface Result {
   readonly reason: string;
   readonly path: string;
   readonly plan: { readonly workload: string };
-  readonly faults: readonly { readonly fault: string; readonly bit: number }[];
+  readonly faults: readonly { readonly fault: string; readonly effective: number }[];
 }
 
 const run = (...args: readonly string[]): Promise<Result> =>
@@ -33,7 +33,7 @@ it('a correct box office is valid, and its custom fault counts as effective', as
   const { valid, reason, faults } = await run('-t', '3s');
   expect(valid, reason).toBe('valid');
   expect(faults).toMatchObject([
-    { fault: 'rush', bit: expect.toSatisfy((bit) => bit > 0) as number },
+    { fault: 'rush', effective: expect.toSatisfy((effective) => effective > 0) as number },
   ]);
 });
 

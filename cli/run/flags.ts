@@ -14,5 +14,5 @@ const outputFlags = {
   verbose: verboseFlag,
 };
 
-/** The flags of `dtest run`, which other commands that start runs share. */
+/** The flags of `dtest run`. */
 export const runFlags = { ...flagsFor(runOptions), ...outputFlags };

@@ -3,7 +3,7 @@ import type { Explanation } from '../../reports/explanation/explanation.ts';
 
 /** The `--json` output of a run (docs/schema/run.json). */
 export interface RunJson extends Omit<Run, 'plan' | 'history' | 'results'>, Results {
-  readonly schema: 1;
+  readonly schema: 2;
   readonly plan: Omit<Plan, 'operations'>;
   readonly explanation?: Explanation | undefined;
 }
@@ -15,7 +15,7 @@ export function runJson(run: Run & Pick<RunJson, 'explanation'>): RunJson {
   const explained = 'explanation' in run ? { explanation: run.explanation } : {};
   const data = run.dataPath === undefined ? {} : { dataPath: run.dataPath };
   return {
-    schema: 1,
+    schema: 2,
     name,
     path,
     ...data,

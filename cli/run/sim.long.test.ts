@@ -19,7 +19,7 @@ describe('dtest in the sim world', () => {
     const { stdout } = await execa(process.execPath, args, { cwd: directory });
     const other = JSON.parse(stdout) as Run;
     expect(one.valid, one.reason).toBe('valid');
-    expect(one.faults.some(({ bit }) => bit > 0)).toBe(true);
+    expect(one.faults.some(({ effective }) => effective > 0)).toBe(true);
     for (const name of ['history.jsonl', 'sightings.jsonl', 'nodes/n1/node.log']) {
       expect(read(one.path, name)).not.toBe('');
       expect(read(other.path, name)).toBe(read(one.path, name));
@@ -41,7 +41,7 @@ describe('dtest in the sim world', () => {
   it('retries the final reads if the leader fails after the recovery', async () => {
     // Delayed messages to n3 arrive in order after the heal, too late for it to remain leader.
     const faults =
-      'kill,disk:slow,disk:sync-error,flaky:slow,flaky:lag,membership:one,membership:minority,membership:swap,membership:torn';
+      'kill,disk,flaky,membership,-disk:full,-disk:read-only,-flaky:loss,-flaky:duplication,-flaky:corruption,-membership:leader,-membership:halfway,-membership:churn';
     const flags =
       '-n 3 --rate 17 -t 15s --timeout 10s --nemesis-interval 3750ms --set forward=off --set requestTimeoutMs=10000 --set snapshotEntries=1000 --set electionMs=150 --set maxBatch=4 --seed 102079';
     const { valid, path } = await json(`run register -w sim --nemesis ${faults} ${flags}`);

@@ -36,7 +36,7 @@ export async function serveStore(flags: ServeFlags, say: (text: string) => void)
     await openInBrowser(server.url).catch((error: unknown) => say(messageOf(error)));
   }
   if (!interrupt.signal.aborted) await once(interrupt.signal, 'abort');
-  return { schema: 1, url: server.url, port: port || Number(new URL(server.url).port) };
+  return { schema: 2, url: server.url, port: port || Number(new URL(server.url).port) };
 }
 
 /** Rejects a file. A missing directory is allowed, because a run may create it later. */

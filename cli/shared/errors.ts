@@ -1,9 +1,9 @@
 import { Errors } from '@oclif/core';
 import { UsageError } from '../../core/failure.ts';
+import { NotText } from '../../core/host/text-file.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BadInput } from '../../histories/bad-input.ts';
 import { NotKeyed } from '../../histories/events/keyed.ts';
-import { NotText } from '../../results/lines.ts';
 
 /** Errors in the command line or in the files that it names. */
 const userErrors = [Errors.CLIError, UsageError, BadInput, NotKeyed, NotText] as const;

@@ -61,24 +61,23 @@ export function optionsAmong(
 }
 
 function flagFor(option: Option): Interfaces.FlagInput[string] {
-  const { description, group, valueName, char, aliases, excludes, hidden = false } = option;
+  const { description, group, valueName, char, aliases, excludes } = option;
   const values = option.kind === 'text' ? option.values : undefined;
   const needsList = values !== undefined && valueName !== undefined;
   const common = {
     description: needsList ? `${description} Values: ${values.join(', ')}.` : description,
     helpValue: valueName ?? values?.join('|') ?? 'N',
     ...(group === undefined ? {} : { helpGroup: group }),
-    hidden,
     ...(char === undefined ? {} : { char: char as 'a' }),
     ...(aliases === undefined ? {} : { aliases: [...aliases] }),
     ...(excludes === undefined ? {} : { exclusive: excludes.map(toFlagName) }),
   };
   switch (option.kind) {
     case 'text': {
-      const { valueAliases = {}, default: defaultValue } = option;
+      const { default: defaultValue } = option;
       return Flags.string({
         ...common,
-        ...(values === undefined ? {} : { options: [...values, ...Object.keys(valueAliases)] }),
+        ...(values === undefined ? {} : { options: [...values] }),
         ...(defaultValue === undefined ? {} : { default: defaultValue }),
       });
     }

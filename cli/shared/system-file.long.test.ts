@@ -1,44 +1,29 @@
 import { expect, it } from 'vitest';
 import { skipReports } from '../../reports/testing/skip-reports.ts';
+import type { CampaignPlan } from '../../campaign/campaign-plan.ts';
 import { createWorkspace } from '../testing/workspace.ts';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 
-const { dtest, json, write } = createWorkspace();
+const { json, read, write } = createWorkspace();
 const other = createWorkspace();
 const small = '--world sim --time 1s --rate 50 --nodes 3 --nemesis none --quiet';
 
-it('a result warns if the default system was tested although there is a system file', async () => {
-  using _ = await skipReports();
-  const run = `run ${small}`;
-  const campaign = `campaign --seeds 1 --workloads register --workers 1 --swarm off ${small}`;
-  expect(await json(run)).not.toHaveProperty('ignoredSystem');
-  write('dtest.system.ts', '');
-  const { stdout, stderr } = await dtest(run.replace(' --quiet', ''));
-  expect(stdout).toMatch(/^✓ VALID {2}tested the bundled Raft, not .\/dtest.system.ts: /u);
-  expect(stderr).toMatch(/^warning: .*pass --system .\/dtest.system.ts\n/u);
-  expect(await json(run)).toHaveProperty('ignoredSystem.path', './dtest.system.ts');
-  expect((await dtest(campaign)).stdout).toContain('pass --systems ./dtest.system.ts');
-  expect(await json(`${run} --system raft`)).not.toHaveProperty('ignoredSystem');
-  write('dtest.config.json', '{ "system": "raft" }');
-  expect(await json(run)).not.toHaveProperty('ignoredSystem');
-});
+const campaign = `campaign --seeds 1 --workloads register --workers 1 --swarm off ${small}`;
 
-it('a campaign tests the configured system, unless its flags choose another', async () => {
+it('a campaign tests the configured system with its settings, unless its flags choose others', async () => {
   using _ = await skipReports();
-  const campaign = `campaign --seeds 1 --workloads register --workers 1 --swarm off ${small}`;
-  const expectSystem = async (flags: string, system: string): Promise<object> => {
-    const summary = await json<CampaignSummary>(`${campaign}${flags}`);
-    expect(summary.combinations).toMatchObject([{ system }]);
-    return summary;
+  const readWords = async (flags: string): Promise<string> => {
+    const { path } = await json<CampaignSummary>(`${campaign}${flags}`);
+    const { combinations } = JSON.parse(read(path, 'campaign.json')) as CampaignPlan;
+    return combinations.flatMap(({ words }) => words).join(' ');
   };
-  write('dtest.config.json', '{ "system": "paxos" }');
-  expect(await expectSystem('', 'paxos')).not.toHaveProperty('ignoredSystem');
-  await expectSystem(' --systems chain', 'chain');
-  await expectSystem(' chain', 'chain');
-  expect(await expectSystem(' --reads index', 'raft')).toHaveProperty(
-    'ignoredSystem.path',
-    'paxos',
-  );
+  const guarantee = { staleReads: 'allow', consistency: 'serializable' };
+  const config = { system: 'paxos', set: { electionMs: 400 }, keys: 7, ...guarantee };
+  write('dtest.config.json', JSON.stringify(config));
+  const words = await readWords('');
+  expect(words).toMatch(/^--system paxos .* --set electionMs=400 --stale-reads allow$/);
+  expect(words).not.toContain('--keys');
+  expect(await readWords(' raft --set electionMs=500')).toMatch(/^--system raft (?!.*=400)/);
 });
 
 it.each(['run', 'run rw', 'try', 'campaign'])(
@@ -50,11 +35,15 @@ it.each(['run', 'run rw', 'try', 'campaign'])(
   },
 );
 
-it('a system file is recognized by its content, whatever its name', async () => {
-  other.write('server.mjs', 'export default 1;');
-  const run = `run ${small}`;
+it('a system file is recognized by its content, and several are refused', async () => {
+  const define = (name: string): string =>
+    `import { defineSystem } from 'dtest';\nexport default defineSystem({ name: '${name}' });`;
+  other.write('model.mjs', "import { defineModel } from 'dtest';\nexport default defineModel({});");
   using _ = await skipReports();
-  expect(await other.json(run)).not.toHaveProperty('ignoredSystem');
-  other.write('kv.mts', "import { defineSystem } from 'dtest';\nexport default defineSystem({});");
-  expect(await other.json(run)).toHaveProperty('ignoredSystem.path', './kv.mts');
+  expect((await other.dtest(`run ${small}`)).exitCode).toBe(0);
+  other.write('kv.mts', define('kv'));
+  expect((await other.dtest(`run ${small}`)).stderr).toContain('the system "kv"');
+  other.write('queue.mts', define('queue'));
+  expect((await other.dtest(campaign)).stderr).toContain('found ./kv.mts, ./queue.mts; choose one');
+  expect((await other.dtest(`run --system raft ${small}`)).exitCode).toBe(0);
 });

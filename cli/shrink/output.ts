@@ -45,7 +45,7 @@ function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun):
     ...(schedulePath === undefined ? [] : [`schedule   ${schedulePath}`]),
   ].join('\n');
   const json = {
-    schema: 1,
+    schema: 2,
     ...shrunk,
     before: summarizePlan(before),
     after: summarizePlan(after),
@@ -70,7 +70,7 @@ function formatShrunkHistory({ kind: _, operations, ...shrunk }: ShrunkHistory):
     `reproduce  dtest check ${shellQuote(path)}`,
     `report     dtest report ${shellQuote(path)}`,
   ].join('\n');
-  return { text, json: { schema: 1, ...shrunk }, exitCode: exitCodes.invalid };
+  return { text, json: { schema: 2, ...shrunk }, exitCode: exitCodes.invalid };
 }
 
 /**

@@ -60,7 +60,7 @@ it('keeps the best result when it is interrupted', async () => {
 }, 240_000);
 
 it.each([
-  ['there', '--system FILE'],
+  ['existing', '--system FILE'],
   ['kubernetes', '--context'],
 ])('does not use a cluster of the world %s without %s', async (world, flag) => {
   cpSync(failed, join(directory, world), { recursive: true });
@@ -84,10 +84,11 @@ describe('a failure of a service with a secret setting', () => {
   // One password corrupts the keys of the workload, which the baseline does not use.
   // Any other causes a violation in the log.
   const server = `const values = new Map();
+let writes = 0;
 const isWrong = process.env.PASSWORD === 'Wq7-misreads';
 require('node:http').createServer(({ url }, response) => {
   const [, key, value] = url.split('/');
-  if (value) values.set(key, Number(value) + (isWrong && key < 1e6 ? 1e6 : 0));
+  if (value) values.set(key, Number(value) + (isWrong && ++writes > 8 ? 1e6 : 0));
   if (!isWrong) console.log('diverged');
   response.end(JSON.stringify({ value: values.get(key) ?? null }));
 }).listen(process.env.PORT, process.env.HOST);`;

@@ -40,8 +40,8 @@ export function acceptance(
       const faults = '--nemesis partition:isolate-leader,kill,pause --nemesis-interval 2s';
       const json = await run(`register -s ${system} -n 3 -t 8s --rate 200 ${faults}`);
       expect(json.valid, json.reason).toBe('valid');
-      for (const { fault, injected, bit } of json.faults) {
-        expect([fault, injected > 0, bit > 0]).toEqual([fault, true, true]);
+      for (const { fault, injected, effective } of json.faults) {
+        expect([fault, injected > 0, effective > 0]).toEqual([fault, true, true]);
       }
       for (const name of ['test.json', 'history.jsonl', 'results.json', 'report.html']) {
         expect(existsSync(join(directory, json.path, name)), name).toBe(true);

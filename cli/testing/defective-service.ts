@@ -1,13 +1,24 @@
 /*
- * A correct store of registers that has the defect DEFECT at its write number AT_WRITE. To be
- * interrupted, it creates the file `waiting` in SHARED_DIR, and waits until that is removed.
+ * A correct store of registers that has the defect DEFECT at its write number AT_WRITE. Its rows are in
+ * SHARED_DIR, and outlive it. To be interrupted, it creates the file `waiting` there, and waits until that is removed.
  */
-import { appendFileSync, existsSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { PORT, DEFECT, AT_WRITE, AT_START, DATA_DIR = '', SHARED_DIR = '' } = process.env;
+const { HOST, PORT, DEFECT, AT_WRITE, AT_START, DATA_DIR = '', SHARED_DIR = '' } = process.env;
+const lagMs = 30;
+const rowsDirectory = join(SHARED_DIR, 'rows');
+mkdirSync(rowsDirectory, { recursive: true });
 
 /** Counts in a file, which outlives the process. */
 function increment(path: string): number {
@@ -26,16 +37,26 @@ async function showDefect(): Promise<void> {
   while (existsSync(path)) await sleep(10);
 }
 
+/** Returns the value of a key. With stale reads, a new value shows only after a while. */
+function readValue(path: string): string | null {
+  if (!existsSync(path)) return null;
+  const isLagging = DEFECT === 'stale reads' && Date.now() - statSync(path).mtimeMs < lagMs;
+  return (
+    readFileSync(path, 'utf8')
+      .split('\n')
+      .at(isLagging ? -3 : -2) ?? null
+  );
+}
+
 createServer(({ url = '' }, response) => {
-  const [, key, value] = url.split('/');
-  const path = join(DATA_DIR, `${key}.values`);
+  const [, key = '', value] = url.replace(/\?.*/, '').split('/');
+  const path = join(rowsDirectory, key);
   if (value === undefined) {
-    const last = existsSync(path) ? readFileSync(path, 'utf8').split('\n').at(-2) : undefined;
-    response.end(JSON.stringify({ value: last ?? null }));
+    response.end(JSON.stringify({ value: readValue(path) }));
     return;
   }
   appendFileSync(path, `${decodeURIComponent(value)}\n`);
   if (increment(join(DATA_DIR, 'writes')) === Number(AT_WRITE))
     void showDefect().then(() => response.end('{}'));
   else response.end('{}');
-}).listen(Number(PORT), '127.0.0.1', () => writeSync(1, 'listening\n'));
+}).listen(Number(PORT), HOST, () => writeSync(1, 'listening\n'));

@@ -38,7 +38,7 @@ export function defineJourneys(world: 'docker' | 'local'): void {
       expect(output).toMatch(/^✓ VALID[^]*^without faults .*\nunder faults [^]*held clients back/m);
       expect(readPlan(project)).toMatchObject({ system, world, nodes: 5 });
       const { faults } = JSON.parse(project.read('store/latest/results.json')) as Results;
-      const effective = faults.filter(({ bit }) => bit > 0).map(({ fault }) => fault);
+      const effective = faults.filter(({ effective }) => effective > 0).map(({ fault }) => fault);
       expect(effective).toEqual(expect.arrayContaining(['partition', 'kill']));
     }
     expect(await openPage(project, 'store/latest/report.html')).toContain(readPlan(project).system);
@@ -66,7 +66,7 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     failedJob = project;
   });
 
-  it('a project that uses pnpm goes from a failed job to a confirmed fix', async () => {
+  it('a project that uses pnpm goes from a failed job to a replay of the fix', async () => {
     const project = await createProject('reproduce');
     await project.run('npx --yes pnpm@10.20.0 add --save-dev "$TARBALL"');
     await (world === 'local'
@@ -133,7 +133,7 @@ async function reproduceAsInReadme(project: Project): Promise<void> {
   expect(project.read('junit.xml')).toContain('<failure');
   await project.run(keepRun);
   expect(await project.run(replay, 1)).toMatch(/^failed \d of 4 times/m);
-  expect(await project.run(confirmFix)).toContain('times before, and 0 of 4 now');
+  expect(await project.run(confirmFix)).toMatch(/times before, and 0 of \d+ now/);
 }
 
 async function reproduceAsInGuide(project: Project, failedJob?: Project): Promise<void> {
@@ -147,9 +147,10 @@ async function reproduceAsInGuide(project: Project, failedJob?: Project): Promis
   await project.run(`${report}`);
   expect(await project.run(`${measure}`, 1)).toContain('not linearizable');
   expect(await project.run(`${shrink}`, 1)).toMatch(/^shrunk /m);
-  const confirmed = await project.run(`${confirm}`);
-  for (const text of [confirmed, project.read('junit.xml'), project.read('summary.md')])
-    expect(text).toContain('failed 1 of 1 times before, and 0 of 1 now');
+  // Two passes are too few to confirm a fix. The README's journey has enough.
+  const passed = await project.run(`${confirm} --budget 1`, 2);
+  for (const text of [passed, project.read('junit.xml'), project.read('summary.md')])
+    expect(text).toMatch(/failed 1 of 1 times before, and 0 of \d now/);
 }
 
 /** Returns the commands of the guide on reproducing a failure, with fewer repetitions. */

@@ -7,8 +7,7 @@ import { BaseCommand } from '../shared/base-command.ts';
 import { getProgramName } from '../shared/program-name.ts';
 import { flagsFor, quietFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
-import { runFlags } from '../run/flags.ts';
-import { assertOneSystem, findSystemFile } from '../shared/system-file.ts';
+import { assertOneSystem } from '../shared/system-file.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
 export default class Try extends BaseCommand {
@@ -58,34 +57,33 @@ export default class Try extends BaseCommand {
   };
 
   async run(): Promise<unknown> {
-    const { withConfigFile } = await import('../shared/config-file.ts');
-    let configured: string | undefined;
-    const line = await withConfigFile((args) => this.parse(Try, [...args, ...this.argv]), {
-      allowed: Object.keys(runFlags),
-      takes: (name, value) => {
-        if (name === 'system') configured = String(value);
-        return name !== 'system' && name in Try.flags;
-      },
-    });
-    const { trySystem } = await import('../../api/try/try-system.ts');
+    const { loadProject } = await import('../shared/project.ts');
+    const line = await this.parse(Try);
+    const project = await loadProject();
+    const { tryConfigured } = await import('../../api/try/try-system.ts');
     const { UsageError } = await import('../../core/failure.ts');
     const { formatTryResult } = await import('./format.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     assertOneSystem(line.args.system, line, 'system');
-    const system = line.args.system ?? line.flags.system ?? configured ?? findSystemFile();
+    const system = line.args.system ?? line.flags.system ?? project.findDefaultSystem();
     if (system === undefined) {
       throw new UsageError(
         'expected a file that defines a system, got none; dtest init writes one',
       );
     }
     const options = givenOptions(line, tryOptions);
+    const { world, context, helperImage } = project.flags;
+    const configured = { world, context, helperImage };
     const tried = await withProgress(
       {
-        quiet: line.flags.quiet || this.jsonEnabled(),
+        quiet: line.flags.quiet || project.output.quiet === true || this.jsonEnabled(),
         describe: (doing: string) => ({ text: doing, stage: doing }),
         ending: 'removing the cluster; press Ctrl-C again to stop at once',
       },
-      (progress) => trySystem({ ...options, system, ...progress }).catch(line.blame),
+      (progress) =>
+        tryConfigured({ ...configured, ...options, system, ...progress }, project.test).catch(
+          project.blame,
+        ),
     );
     const exitCode = exitCodes[tried.valid];
     const format = (flags: typeof options): string =>

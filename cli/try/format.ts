@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Exchange, TryCheck } from '../../api/try/try-check.ts';
+import { type Exchange, type TryCheck, listApplicable } from '../../api/try/try-check.ts';
 import type { TryResult } from '../../api/try/try-system.ts';
 import { findFirstError } from '../../core/cluster/log-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
@@ -97,7 +97,7 @@ function formatNextStep(
   const wrong = findings.filter(
     (each) => each.result === 'wrong' && each.concernsService !== true && each.isApplied !== true,
   );
-  const edits = findings.flatMap(({ edit }) => edit ?? []);
+  const edits = listApplicable(findings).flatMap(({ edit }) => edit ?? []);
   const isApplied = findings.some((each) => each.isApplied === true);
   const applied = isApplied ? `Wrote ${plural(edits.length, 'edit')} to ${edits[0]?.file}.\n` : '';
   if (edits.length > 0 && !isApplied)

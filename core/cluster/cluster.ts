@@ -1,20 +1,14 @@
-import type { TimedEvent } from '../run/timeline.ts';
 import type { Json } from '../json.ts';
 import type { NodeId } from './node-id.ts';
 import type { IncarnationStart } from './incarnation-start.ts';
 import type { Administration } from '../protocol/protocol.ts';
 import type { StatementProxies } from '../system/statement.ts';
 import type { VirtualNetwork } from '../simulation/virtual-network.ts';
-import type { ThreadStack } from '../simulation/stacks.ts';
+import type { SimulatedPrograms } from '../simulation/programs.ts';
 import type { Service } from './service.ts';
 
-/** The environment in which nodes run. `there` is an existing cluster that dtest did not start. */
-export type WorldName = 'docker' | 'kubernetes' | 'local' | 'sim' | 'there';
-
-/** Returns the documented name of a world. Saved results call the `existing` world `there`. */
-export function formatWorld(world: string): string {
-  return world === 'there' ? 'existing' : world;
-}
+/** The environment in which nodes run. `existing` is a cluster that dtest did not start. */
+export type WorldName = 'docker' | 'kubernetes' | 'local' | 'sim' | 'existing';
 
 /** A TCP address, as reachable by the process that uses it. */
 export interface Address {
@@ -48,20 +42,10 @@ export interface Cluster extends AsyncDisposable {
    * connections. Absent if clients connect to the nodes.
    */
   readonly openEntry?: () => Promise<Node>;
-  /** @internal Returns the facts that are known only at the end of a run. */
-  readonly collectFacts?: () => Cluster['facts'];
-  /** @internal How the simulator has crashed the first node in its first start, as a clause. */
-  readonly interruptedStart?: string | undefined;
-  /** @internal Tells a simulated cluster whether the next fault is the only one, and has a single target. */
-  readonly setFaultAlone?: (isAlone: boolean) => void;
+  /** @internal Present if the nodes are programs in the simulator. */
+  readonly programs?: SimulatedPrograms;
   /** @internal Tells a real cluster that all nodes have become ready. Only the first call has an effect. */
   readonly endStart?: () => Promise<void>;
-  /** @internal Tells a simulated cluster that its start is over, so that faults may follow. */
-  readonly markReady?: () => void;
-  /** @internal Lists the files of this machine that its simulated programs have used. */
-  readonly listRealFiles?: () => readonly string[];
-  /** @internal Lists the latest events of simulated machines, on the world's clock. */
-  readonly listMachineEvents?: () => readonly TimedEvent[];
   /** Describes each time that Kubernetes has restarted a container of a node. */
   readonly listKubeletRestarts?: () => readonly string[];
   /** @internal Absent if the nodes are not pods. */
@@ -102,8 +86,6 @@ export interface Node {
   start(): Promise<void>;
   /** @internal Returns the latest start, or undefined if dtest has seen none. Absent for a simulated protocol. */
   getStart?(): IncarnationStart | undefined;
-  /** @internal Whether a simulated program has lost power, had a call fail, or had its files changed by a fault. */
-  readonly hasMetStorageFault?: boolean;
   /** @internal Notes that the node's data was erased, which its next start is told. */
   recordWipe?(): void;
   /** SIGKILL; resolves when the process is gone. Harmless on a dead node. */
@@ -117,14 +99,6 @@ export interface Node {
    * connections in its place, so that a client cannot tell that its request was never delivered.
    */
   refusesConnections?(): Promise<boolean>;
-  /** @internal Returns the stacks of all threads, and writes them to the log. The process keeps running. */
-  dumpStacks?(): Promise<readonly ThreadStack[]>;
-  /** @internal Counts what the current process and its children have asked of the simulated kernel. */
-  countKernelRequests?(): number;
-  /** @internal Whether a restart policy has started it again after a failed start. */
-  hasRetriedStart?(): Promise<boolean>;
-  /** @internal Lists the files that have grown since the start where no disk fault reaches them, apart from declared logs. */
-  listDataElsewhere?(): Promise<readonly string[]>;
   /** Returns the last 1 MiB of the node's output, across restarts. */
   logs(): Promise<string>;
 }
@@ -137,6 +111,18 @@ export interface Pausable {
 
 export function isPausable(node: Node): node is Node & Pausable {
   return 'pause' in node && 'resume' in node;
+}
+
+/** A node that runs in a container. */
+export interface ContainerInspection {
+  /** Whether a restart policy has started it again after a failed start. */
+  hasRetriedStart(): Promise<boolean>;
+  /** Lists the files that have grown since the start where no disk fault reaches them, apart from declared logs. */
+  listDataElsewhere?(): Promise<readonly string[]>;
+}
+
+export function isContainer(node: Node): node is Node & ContainerInspection {
+  return 'hasRetriedStart' in node;
 }
 
 /** A machine that can lose power: its process dies, and only synced data is sure to survive. */
@@ -423,10 +409,6 @@ export interface Network {
   readonly stepAmbushes?: readonly string[];
   /** @internal Absent if the links cannot be delayed. */
   readonly distances?: Distances;
-  /** @internal Delays every message between nodes by this much more. Only simulated programs have it. */
-  readonly setExtraDelay?: (delayMs: number) => void;
-  /** @internal Whether either node has ever sent data to the other. Only simulated programs have it. */
-  readonly haveCommunicated?: (one: NodeId, other: NodeId) => boolean;
   /**
    * Replaces the state of all links at once. Idempotent. Resolves after probes over every directed
    * link between running nodes have verified it, and rejects with the failing link at the deadline.

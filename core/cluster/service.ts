@@ -5,6 +5,8 @@ export interface Service {
   readonly name: string;
   /** Whether the project says that the others can do without it. */
   readonly isOptional: boolean;
+  /** Whether its restart policy also restarts it after a success, so that it is no job. */
+  readonly isPermanent: boolean;
   /** Returns its exits so far, oldest first. Rejects if dtest may have missed one. */
   listExits(): Promise<readonly ServiceEnd[]>;
   /** Returns the last 1 MiB of its output, with a line for each exit. */

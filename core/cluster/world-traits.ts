@@ -14,6 +14,8 @@ export interface WorldTraits {
   readonly hasRealProcesses: boolean;
   /** Whether dtest starts the nodes, and so knows which of them should be running. */
   readonly startsNodes: boolean;
+  /** Whether it keeps files of its nodes in `workDir`. */
+  readonly usesWorkDirectory: boolean;
   /** Whether dtest can probe the links to verify that faults were healed. */
   readonly canProbeLinks: boolean;
   /** The default time between the starts of two faults. */
@@ -30,6 +32,7 @@ const processTraits: WorldTraits = {
   isDeterministic: false,
   hasRealProcesses: true,
   startsNodes: true,
+  usesWorkDirectory: false,
   canProbeLinks: true,
   faultIntervalMs: 5000,
   restartTimeoutMs: recoveryStepMs,
@@ -37,10 +40,15 @@ const processTraits: WorldTraits = {
 
 export const worldTraits: Readonly<Record<WorldName, WorldTraits>> = {
   docker: processTraits,
-  local: processTraits,
+  local: { ...processTraits, usesWorkDirectory: true },
   // A new pod takes seconds to start, and its peers may have cached its old address for 30 s.
-  kubernetes: { ...processTraits, faultIntervalMs: 10_000, restartTimeoutMs: 90_000 },
-  there: { ...processTraits, startsNodes: false, canProbeLinks: false },
+  kubernetes: {
+    ...processTraits,
+    usesWorkDirectory: true,
+    faultIntervalMs: 10_000,
+    restartTimeoutMs: 90_000,
+  },
+  existing: { ...processTraits, startsNodes: false, canProbeLinks: false },
   sim: {
     ...processTraits,
     hasVirtualTime: true,
@@ -67,13 +75,16 @@ export function getRestartTimeoutMs(
  */
 export type NodeKind = 'real' | 'program' | 'protocol';
 
-export function getNodeKind(plan: Pick<Plan, 'world' | 'hasOpaqueNodes'>): NodeKind {
+/** The fields of a plan that decide the kind of its nodes. */
+export type NodePlan = Pick<Plan, 'world' | 'hasOpaqueNodes'>;
+
+export function getNodeKind(plan: NodePlan): NodeKind {
   if (plan.hasOpaqueNodes === true) return 'program';
   return worldTraits[plan.world].hasRealProcesses ? 'real' : 'protocol';
 }
 
 /** Whether the nodes are programs whose output dtest collects and searches. */
-export function hasLogs(plan: Pick<Plan, 'world' | 'hasOpaqueNodes'>): boolean {
+export function hasLogs(plan: NodePlan): boolean {
   return worldTraits[plan.world].startsNodes && getNodeKind(plan) !== 'protocol';
 }
 
@@ -81,8 +92,11 @@ export function hasLogs(plan: Pick<Plan, 'world' | 'hasOpaqueNodes'>): boolean {
  * Whether a cluster that does not recover in time is at fault. In real time a slow machine could be
  * the cause, and a program may back off for longer than dtest waits.
  */
-export function requiresProgress({ world, hasOpaqueNodes, mode }: Plan): boolean {
-  return worldTraits[world].hasVirtualTime && (hasOpaqueNodes !== true || mode === 'liveness');
+export function requiresProgress(plan: Plan): boolean {
+  return (
+    worldTraits[plan.world].hasVirtualTime &&
+    (getNodeKind(plan) !== 'program' || plan.mode === 'liveness')
+  );
 }
 
 /** How long a cluster may take to become ready, unless its system has `startTimeoutMs`. */

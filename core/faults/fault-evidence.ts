@@ -19,7 +19,10 @@ export interface FaultEvidence {
 }
 
 /** The nemeses by name, as far as the verdict needs them. */
-export type FaultKinds = ReadonlyMap<string, { readonly evidence?: FaultEvidence }>;
+export type FaultKinds = ReadonlyMap<
+  string,
+  { readonly evidence?: FaultEvidence; readonly variants?: readonly string[] }
+>;
 
 /** Returns what a kind of fault declares about its evidence. */
 export function getEvidence(nemeses: FaultKinds, kind: string): FaultEvidence {

@@ -9,8 +9,11 @@ export type Entry = readonly [name: string, value: Json];
 /** A read, a write or a deletion within a transaction. */
 export type EntryStep = readonly [action: 'r' | 'w' | 'd', name: string, value: Json];
 
-/** The entries that the workloads use in each map. With few of them, most operations meet. */
-export const entryNames: readonly string[] = ['a', 'b', 'c', 'd', 'e', 'f'];
+/**
+ * The entries that the workloads use in each map. With few of them, most operations meet. Some begin with
+ * another, because a scan that continues after a key must not skip the keys that extend it.
+ */
+export const entryNames: readonly string[] = ['a', 'ab', 'abb', 'b', 'c', 'd', 'e', 'f'];
 export const allEntries: EntryRange = { first: 'a', last: 'f' };
 
 /** The read-only operations. */

@@ -40,7 +40,12 @@ export interface RawExchange {
  * `reason` is a code for programs; `error` is the full message.
  */
 export type Outcome = (
-  | { readonly phase: 'ok'; readonly value: Json }
+  | {
+      readonly phase: 'ok';
+      readonly value: Json;
+      /** @internal See `OpEvent`. */
+      readonly isFromLeader?: true;
+    }
   | {
       readonly phase: 'fail';
       readonly reason: Reason;
@@ -53,6 +58,8 @@ export type Outcome = (
   readonly raw?: RawExchange;
   /** @internal What a successful response to a read held, if that is empty or no JSON, and so no number. */
   readonly unparsedResult?: string;
+  /** @internal See `OpEvent`. */
+  readonly isUnparsed?: true;
 };
 
 /**
@@ -84,6 +91,10 @@ export interface OpEvent {
   readonly reason?: Reason;
   /** Marks the `mismatch` of a cas whose response may also mean contention or a refusal, as a 409 may. */
   readonly mayBeRefusal?: true;
+  /** Marks a failed read whose response had a successful status, but held something that is no value. */
+  readonly isUnparsed?: true;
+  /** Marks a read whose node claimed to lead before and after it. Only runs with `staleReads: 'followers'` ask. */
+  readonly isFromLeader?: true;
   readonly error?: string;
   readonly node?: NodeId;
   /**

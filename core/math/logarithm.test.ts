@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { logarithm } from './logarithm.ts';
 
 describe('the logarithm', () => {
-  it('is within two ulps of Math.log', () => {
-    fc.assert(
+  it('is within two ulps of Math.log', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 2 ** -40, max: 2 ** 40, noNaN: true }), (value) => {
         const own = logarithm(value);
         expect(Math.abs(own - Math.log(value))).toBeLessThanOrEqual(

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { build, decodeFromCompressedBase64, encodeIntoCompressedBase64 } from 'hdr-histogram-js';
 import { expect, it } from 'vitest';
 import { getPercentile } from './percentile.ts';
 
-it('no percentile exceeds the maximum, even after decoding and merging', () => {
+it('no percentile exceeds the maximum, even after decoding and merging', async () => {
   const values = fc.array(fc.integer({ min: 1, max: 3600e6 }), { minLength: 1, maxLength: 50 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.double({ min: 0, max: 100, noNaN: true }), (all, percentile) => {
       const recorded = build({ highestTrackableValue: 3600e6, numberOfSignificantValueDigits: 3 });
       for (const value of all) recorded.recordValue(value);

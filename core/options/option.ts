@@ -36,8 +36,6 @@ interface BaseOption {
   readonly aliases?: readonly string[];
   /** Options that must not be combined with this one. */
   readonly excludes?: readonly string[];
-  /** Accepted for compatibility, but not documented. */
-  readonly hidden?: boolean;
 }
 
 /** A string. If its values include `on` and `off`, it also accepts a boolean. */
@@ -46,8 +44,6 @@ export interface TextOption extends BaseOption {
   readonly default?: string;
   /** The allowed values. Default: any string. */
   readonly values?: readonly string[];
-  /** Maps other accepted spellings to the value that the program uses. */
-  readonly valueAliases?: Readonly<Record<string, string>>;
   /** A further type that is accepted and converted to a string. */
   readonly accepts?: 'number' | 'json' | 'objects';
 }
@@ -126,7 +122,6 @@ type InputValue<Each extends Option> =
   | (Each extends { readonly accepts: infer Type extends keyof InputTypes }
       ? InputTypes[Type]
       : never)
-  | (Each extends { readonly valueAliases: infer Aliases } ? keyof Aliases : never)
   | (Each extends { readonly values: readonly (infer Value)[] }
       ? 'off' extends Value
         ? boolean

@@ -9,7 +9,7 @@ import type { RunFinding } from '../verdict/finding.ts';
 
 /** A saved benchmark (`bench.json`): its cells, and every round of each. */
 export interface Bench {
-  readonly schema: 1;
+  readonly schema: 2;
   /** The name of its directory in the store, such as `bench-raft-paxos`. */
   readonly name: string;
   readonly startedAt: string;
@@ -22,14 +22,14 @@ export interface Bench {
   readonly isStaged?: true;
   /** Present if the benchmark was interrupted or killed, or is still running. */
   readonly isUnfinished?: true;
-  /** Absent from older benchmarks, which were not pinned. */
+  /** Absent if pinning was not attempted. */
   readonly pinning?: Pinning;
   readonly cells: readonly BenchCell[];
   /**
    * In execution order: round 1 of every cell, then round 2, and so on. Systems are interleaved.
    */
   readonly rounds: readonly BenchRound[];
-  /** Rounds that could not be measured. Absent from older benchmarks. */
+  /** Rounds that could not be measured. Absent if not recorded. */
   readonly failures?: readonly FailedRound[];
   /**
    * The results of the search for the highest rate that meets an objective. Empty without `--slo`.
@@ -108,7 +108,7 @@ export interface BenchRound {
    */
   readonly measuredMs: number;
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
-  /** The reasons for `fail` and `info`. Absent from older benchmarks. */
+  /** The reasons for `fail` and `info`. Absent if not recorded. */
   readonly reasons?: Reasons;
   /** Due, but not sent when the round ended. 0 in a closed loop. */
   readonly unissued: number;
@@ -124,12 +124,12 @@ export interface BenchRound {
   readonly lateLatencies?: Readonly<Record<string, string>>;
   /**
    * Like `latencies`, of the operations that timed out in the interval or after it, each with at
-   * least the timeout. Absent if there are none, and from older benchmarks.
+   * least the timeout. Absent if there are none.
    */
   readonly timeouts?: Readonly<Record<string, string>>;
   /**
    * Like `timeouts`, of those that were reported before the client's own timeout, as with the status 504.
-   * They count only for the figures that they raise. Absent if there are none, and from older benchmarks.
+   * They count only for the figures that they raise. Absent if there are none.
    */
   readonly earlyTimeouts?: Readonly<Record<string, string>>;
   /** Windows of equal length, including the warm-up. */
@@ -140,7 +140,7 @@ export interface BenchRound {
   readonly costs: OperationCosts | null;
   /**
    * The CPU time of all nodes per successful operation, in microseconds, as the operating system
-   * counts it. Null if the world cannot measure it or a node restarted. Absent from older benchmarks.
+   * counts it. Null if the world cannot measure it or a node restarted. Absent if not recorded.
    */
   readonly serverCpuPerOperationUs?: number | null;
   /** The fraction of that CPU time that the busiest node used, if it was measured. */
@@ -260,7 +260,7 @@ export interface FaultCost {
 
 /** The highest rate at which a system met a service-level objective. */
 export interface ObjectiveFound {
-  /** The other varied parameters, such as `n3 r0.5 v16`. Absent from older benchmarks. */
+  /** The other varied parameters, such as `n3 r0.5 v16`. Absent if not recorded. */
   readonly conditions?: string;
   readonly subject: string;
   /** As the user wrote it: `p99<20ms`. */

@@ -17,6 +17,7 @@ import type { Validity, Verdict } from '../verdict/verdict.ts';
 import type { Cause } from '../verdict/cause.ts';
 import type { Witness } from '../verdict/witness.ts';
 import type { PlannedCheckerOptions } from '../workload/workload.ts';
+import type { RecordEntry } from '../verdict/obligations.ts';
 import type { RunFinding } from '../verdict/finding.ts';
 import type { LongestRecovery, Waiver } from '../verdict/waiver.ts';
 
@@ -91,12 +92,10 @@ export interface Plan {
   readonly clientLeader?: NodeId;
   /** After the main phase, all nodes are killed and restarted if they store data. */
   readonly fullRestart?: true;
-  /** Has no effect. Some plans of dtest 0.1.0 have it. */
-  readonly legacyFinalReads?: true;
-  /** Has no effect. It is 4 in new plans, because the saved format keeps its fields. */
-  readonly revision?: number;
   /** Options of the workload's checker, as `check` takes them; absent if the defaults apply. */
   readonly checkerOptions?: PlannedCheckerOptions;
+  /** The checker options whose defaults neither the user nor the system has promised. What depends on one is a doubt. */
+  readonly undeclared?: readonly string[];
   /** Whether a cas that definitely reports a mismatch is checked as a read, unless `--failed-cas` is given. Default: false. */
   readonly checksMismatches?: boolean;
   /** Performance limits, such as `p99<50ms`. */
@@ -150,9 +149,7 @@ export interface FaultEffect {
   readonly injected: number;
   readonly failed: number;
   /** The number of injections that had an effect. */
-  readonly bit: number;
-  /** The same as `bit`, under its current name. Absent from results of older versions. */
-  readonly effective?: number;
+  readonly effective: number;
   /** The acknowledged writes that its effective injections put at risk. Only for faults on storage. */
   readonly writesAtRisk?: number;
   /** What changed: errors, slower operations, leader or term changes, dropped packets. */
@@ -179,7 +176,9 @@ export interface Exercised {
   readonly nodes: Readonly<Record<NodeId, number>>;
   /** The nodes that were sent reads or writes and served none. */
   readonly idleNodes: readonly IdleNode[];
-  /** One phrase for each thing that the run did not test, with the reason in parentheses. */
+  /** What the run was asked to do, with the evidence for each. */
+  readonly obligations: readonly RecordEntry[];
+  /** One phrase for each open obligation, with the reason in parentheses. */
   readonly notTried: readonly string[];
   /** The longest recovery after the faults. Absent without faults, and if the cluster did not recover. */
   readonly longestRecovery?: LongestRecovery;
@@ -211,11 +210,11 @@ export interface ThresholdResult {
   readonly why?: string;
 }
 
-/** The metrics of a run's whole main phase. Times are in milliseconds. */
-export interface RunStats {
+/** The metrics of the operations in some time. Times are in milliseconds. */
+interface LoadStats {
   readonly durationMs: number;
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
-  /** The reasons for `fail` and `info`. Absent from older results. */
+  /** The reasons for `fail` and `info`. Absent if not recorded. */
   readonly reasons?: Reasons;
   /** Due in the main phase of an open loop, but never sent: every client was busy to the end. */
   readonly unissued: number;
@@ -230,13 +229,17 @@ export interface RunStats {
   readonly withTimeouts?: TimesWithTimeouts;
   /** Of all operations that were sent: how long after their due time. Absent in a closed loop. */
   readonly scheduleDelayMs?: LatencyStats;
+}
+
+/** The metrics of a run's whole main phase. Times are in milliseconds. */
+export interface RunStats extends LoadStats {
   /** The number of messages between nodes, if the world can count them. */
   readonly messages?: number;
   /** The number of requests that each node served, if requests are balanced and counted. */
   readonly shares?: Readonly<Record<NodeId, number>>;
   /** In-doubt transactions of two-phase commit, if the system counts them. */
   readonly inDoubt?: InDoubt;
-  /** The parts of the main phase. Absent from older results and aborted runs. */
+  /** The parts of the main phase. Absent if not recorded, as in an aborted run. */
   readonly periods?: Periods;
 }
 
@@ -252,7 +255,7 @@ export interface Periods {
 }
 
 /** The metrics of the operations that completed in a period, except those that a hold delayed. */
-export interface PeriodStats extends Omit<RunStats, 'messages' | 'shares' | 'inDoubt' | 'periods'> {
+export interface PeriodStats extends LoadStats {
   readonly ranges: readonly TimeRange[];
   /**
    * The longest time in which no operation completed without an error or, with an eventual guarantee,
@@ -320,12 +323,12 @@ export interface Results {
   readonly verdict: Verdict;
   /** The violation that `reason` describes. Present if a saved run is invalid. */
   readonly witness?: Witness;
-  /** One for each distinct violation, the earliest first. Absent unless the run is invalid, and in older results. */
+  /** One for each distinct violation, the earliest first. Absent unless the run is invalid, and if not recorded. */
   readonly causes?: readonly Cause[];
-  /** What decides which bug files apply. Absent without a violation or a doubt, and in older results. */
+  /** What decides which bug files apply. Absent without a violation or a doubt, and if not recorded. */
   readonly exposure?: Exposure;
   readonly faults: readonly FaultEffect[];
-  /** Absent in runs that an earlier version saved. */
+  /** Absent if not recorded. */
   readonly exercised?: Exercised;
   /** Everything that looked wrong, with violations first. Absent if there is nothing. */
   readonly findings?: readonly RunFinding[];

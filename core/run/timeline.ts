@@ -105,6 +105,6 @@ export interface TimelineEvent extends EventFields {
 
 /** Creates the pattern of a value in an event's output, where it must not be part of a longer word or number. */
 export function createValuePattern(value: string): RegExp {
-  const escaped = value.replaceAll(/[\\^$.*+?()[\]{}|/]/gu, String.raw`\$&`);
+  const escaped = RegExp.escape(value);
   return new RegExp(String.raw`(?<=^|[^\w.×]|\\x[\da-f]{2}|\\[nrt])${escaped}(?!\w|\.\d)`, 'u');
 }

@@ -1,4 +1,5 @@
 /* Learns the secrets in what the user has configured, so that they are masked wherever they appear. */
+import { listGeneratedParts } from './generated.ts';
 import { addSecret, isPlainObject } from './mask.ts';
 import { findSecretPositions, isSecretHeader, isSecretName } from './positions.ts';
 
@@ -39,11 +40,22 @@ export function discoverInHeaders(headers: Readonly<Record<string, string | numb
  * standard variables only have such a name: `PWD`, `DESKTOP_SESSION`.
  */
 export function discoverInEnvironment(variables: Variables): void {
+  discoverByValue(variables);
   for (const [name, value = ''] of Object.entries(variables)) {
     if (value.includes('://')) discoverSecrets(value);
     if (isSecretName(name) && !/session(?:_id)?$|^(?:old)?pwd$/i.test(name) && value.length >= 6) {
       addFoundSecret(value);
     }
+  }
+}
+
+/** Learns what looks generated in variables, and what is written as a secret, whatever they are called. */
+export function discoverByValue(variables: Variables): void {
+  for (const value of Object.values(variables)) {
+    if (value === undefined) continue;
+    for (const part of listGeneratedParts(value)) addSecret(part);
+    for (const found of findSecretPositions(value))
+      if (found.name !== '' && !found.isAmbiguous) addFoundSecret(found.value);
   }
 }
 

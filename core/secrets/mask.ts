@@ -253,15 +253,15 @@ function createMatcher(): Matcher {
     .filter((each) => secrets.has(each) || distinct.includes(each))
     .map((each) =>
       each.length < minDistinctLength
-        ? String.raw`(?<!\w)${escapeRegExp(each)}(?!\w)`
-        : escapeRegExp(each),
+        ? String.raw`(?<!\w)${RegExp.escape(each)}(?!\w)`
+        : RegExp.escape(each),
     );
   const patterns = distinct
     // Inside a longer word, a name or a path, a word means something else.
     .map((each) =>
       secrets.has(each) && isWord(each)
         ? String.raw`(?<![\w./-])${each}(?![\w/-]|\.\w)`
-        : escapeRegExp(each),
+        : RegExp.escape(each),
     );
   return {
     anywhere: joinPatterns(patterns),
@@ -273,10 +273,6 @@ function createMatcher(): Matcher {
 
 function joinPatterns(patterns: readonly string[]): RegExp | null {
   return patterns.length === 0 ? null : new RegExp(patterns.join('|'), 'g');
-}
-
-export function escapeRegExp(text: string): string {
-  return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
 }
 
 function isWord(text: string): boolean {

@@ -4,7 +4,7 @@ export const damageCauses = ['power loss', 'failed sync', 'corruption', 'wipe'] 
 export interface FileDamage {
   /** After a `failed sync`, the bytes may have stayed readable until a later power loss. */
   readonly cause: (typeof damageCauses)[number];
-  /** Absent in the timelines of older versions. */
+  /** Absent if not recorded. */
   readonly form?: DamageForm;
   /** If a power loss has undone a rename, this is the name whose file is now another one, or missing. */
   readonly path: string;

@@ -31,16 +31,19 @@ export interface Container {
   readonly stopSignal?: string;
   /** Whether Docker's init is PID 1, and not the program itself. Default: true. */
   readonly hasInit?: boolean;
-  /** Whether Docker restarts it after a failure. For a node, that ends when the cluster is ready. */
-  readonly restartsOnFailure?: boolean;
-  /** Default: no limit. */
-  readonly maxRestarts?: number;
-  /** Whether it is declared to keep running, and so is no job. */
-  readonly isPermanent?: boolean;
+  /** When Docker restarts it. For a node, that ends when the cluster is ready. Default: never. */
+  readonly restart?: RestartPolicy;
+  /** The TCP ports that it is declared to serve. */
+  readonly declaredPorts?: readonly number[];
   readonly staticAddress?: StaticAddress;
   /** The limits of its processes, by their names in `ulimit`, such as `nofile`. */
   readonly limits?: Readonly<Record<string, { readonly soft: number; readonly hard: number }>>;
 }
+
+/** `maxRetries` is 0 for no limit. */
+export type RestartPolicy =
+  | { readonly policy: 'always' | 'unless-stopped' }
+  | { readonly policy: 'on-failure'; readonly maxRetries: number };
 
 /** An IPv4 address. The cluster's network gets its subnet, which must be the same for all containers. */
 export interface StaticAddress {
@@ -60,8 +63,6 @@ export interface Build {
   readonly inline?: string;
   readonly args: Readonly<Record<string, string>>;
   readonly target?: string;
-  /** Whether an existing image of that name is used instead of a new build, and a missing one created. */
-  readonly reusesImage: boolean;
 }
 
 /** A state that all replicas of a service must reach before a container starts. */
@@ -96,6 +97,7 @@ export interface VolumeMount {
   readonly readOnly: boolean;
 }
 
+/** As in Docker, 0 stands for the image's value, or else Docker's default. */
 export interface HealthCheck {
   /** Empty for the image's test, and `['NONE']` for no health check. */
   readonly test: readonly string[];

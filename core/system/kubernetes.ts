@@ -61,6 +61,8 @@ export interface PodControl {
 
 /** A removal that the cluster has accepted. */
 export interface PodRemoval {
+  /** Whether the pod was ready. A budget need not protect one that is not. */
+  readonly wasReady: boolean;
   /** Resolves when the node has exited, with whether it did so within its grace period. */
   waitForExit(): Promise<boolean>;
 }

@@ -59,6 +59,8 @@ export interface Driver {
    * Undefined if that will be known only after one of them has been sent.
    */
   ignoresKeys?(operations: readonly OpName[]): boolean | undefined;
+  /** @internal Whether `acquire` does not pass on the duration of the lease that it is given. */
+  readonly ignoresLease?: boolean;
   /** Whether `inspect` reports which nodes lead. Absent for bundled systems, whose invariants cover elections. */
   readonly reportsLeader?: boolean;
   /** The vocabulary of its operations, if it is not dtest's. Workloads must use the same. */
@@ -145,6 +147,8 @@ export interface SystemTraits {
   readonly roles?: readonly Role[];
   /** Its data may outlive the cluster, for example in a database beside the nodes. */
   readonly mayHoldOldKeys?: boolean;
+  /** @internal Its definition says whether it has keys, so that dtest does not infer that from the requests. */
+  readonly declaresKeys?: boolean;
   /**
    * The first fault of each kind targets the leader, so that even a short run tests that.
    * The simulator ignores it, because a search over many seeds should try every order.

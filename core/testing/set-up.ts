@@ -1,6 +1,6 @@
 // Runs before each test file.
 import { flushCompileCache } from 'node:module';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { forgetSecrets } from '../secrets/mask.ts';
 import './resolve-package-name.ts';
 import { tries } from './tries.ts';

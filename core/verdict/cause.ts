@@ -75,12 +75,12 @@ export interface CauseCall {
 
 /** What went wrong. */
 export type CauseViolation = {
-  /** Tells it from the other violations of its run. Absent in older results. */
+  /** Tells it from the other violations of its run. Absent if not recorded. */
   readonly id?: string;
   /** The same for all violations of one kind, such as `linearizable register` or the `cause` of a finding. */
   readonly signature: string;
-  /** The signature that dtest 0.4.0 gave it. Absent if that is the same. */
-  readonly formerSignature?: string;
+  /** Set if it counts as a bug also after another wrong result, and not as a consequence of that one. */
+  readonly isIndependent?: true;
   /** Set if it breaks a rule that has a name: an invariant, a custom checker, or a pattern of the logs. */
   readonly isRule?: true | undefined;
   /** See `RunFinding`. */
@@ -165,7 +165,7 @@ interface LinkedFile {
 export interface DamageLink extends LinkedEvent, LinkedFile {
   readonly kind: 'damage';
   readonly origin: FileDamage['cause'];
-  /** Absent if an older version recorded the run. */
+  /** Absent if not recorded. */
   readonly form?: DamageForm;
   /** A failed call on this file, without which the bytes might have been saved. */
   readonly afterFailedCall?: FailedCallLink;

@@ -15,9 +15,9 @@ import type { Json } from '../json.ts';
 export interface LinearizabilityFailure {
   readonly key: string | null;
   readonly model: string;
-  /** Absent from older saved runs and from failures of sequential consistency. */
+  /** Absent if not recorded, as for sequential consistency. */
   readonly anomaly?: AnomalyName;
-  /** What the operation did wrong, without particulars. Absent from older saved runs. */
+  /** What the operation did wrong, without particulars. Absent if not recorded. */
   readonly violation?: string;
   readonly summary: string;
   /** From the call to the return of the operation that cannot be linearized. */

@@ -27,6 +27,8 @@ export type FindingKind =
   | 'diverged-replicas'
   | 'outage'
   | 'false-mismatch'
+  /** A successful read whose result is no value. */
+  | 'unparsed-read'
   | 'incomplete-check';
 
 /** What a finding says, apart from its meaning. */
@@ -34,8 +36,6 @@ export interface FindingDescription {
   readonly kind: FindingKind;
   /** The same for all findings with one cause, whatever their nodes, values and times. */
   readonly cause: string;
-  /** The `cause` that dtest 0.4.0 gave it, which bug files of that version contain. Absent if it is the same. */
-  readonly formerCause?: string;
   /** Set for a crash whose `cause` has neither a message nor a function. */
   readonly isUnnamed?: true;
   /** For a crash that only its stack could name, but that has none: its signal, such as `a segmentation fault`. */

@@ -29,6 +29,7 @@ it('signatures keep the text that bug files contain', () => {
       "isolatedLeaderKept": "the cluster replaces a killed leader, but not one that is cut off",
       "lateRecovery": "the cluster needed longer to recover than it declares",
       "loggedFailure": "a node logged a A: B",
+      "longOutage": "the cluster needed minutes to recover",
       "lossOfOneNode": "the cluster did not recover from the loss of one node",
       "nodeNotRecovered": "a node did not recover after all faults were healed",
       "nodeStandstill": "a node stopped serving without a fault",
@@ -40,7 +41,9 @@ it('signatures keep the text that bug files contain', () => {
       "stoppedAfterDiskError": "a node stopped serving after a disk error",
       "stoppedAfterRuntimeError": "a node stopped serving after a runtime error: A",
       "stuckAfterDiskError": "the cluster was stuck after a disk error that no node reported",
+      "survivedRuntimeError": "a node survived a runtime error: A",
       "twoLeaders": "two nodes reported that they lead the same term",
+      "unparsedRead": "a successful read returned something that is no value",
       "wrongResult": "wrong result",
     }
   `);

@@ -11,6 +11,7 @@ export const signatures = {
   // Wrong results that no checker reports.
   twoLeaders: 'two nodes reported that they lead the same term',
   divergedReplicas: 'replicas diverged: one applied index had two state hashes',
+  unparsedRead: 'a successful read returned something that is no value',
   falseMismatch: 'a cas failed although its key had the expected value',
 
   // Outages.
@@ -20,6 +21,7 @@ export const signatures = {
   clusterNotRecovered: 'the cluster did not recover after all faults were healed',
   nodeNotRecovered: 'a node did not recover after all faults were healed',
   lateRecovery: 'the cluster needed longer to recover than it declares',
+  longOutage: 'the cluster needed minutes to recover',
   lossOfOneNode: 'the cluster did not recover from the loss of one node',
   replicaBehind: 'a replica did not catch up after all faults were healed',
   idleReplicaBehind: 'a replica did not catch up while the healed cluster was idle',
@@ -38,6 +40,7 @@ export const signatures = {
   fatalSignal: (signal: string, place: string): string => `${signal} in ${place}`,
   failedAssertion: (message: string): string => `an assertion failed: ${message}`,
   loggedFailure: (name: string, message: string): string => `a node logged a ${name}: ${message}`,
+  survivedRuntimeError: (message: string): string => `a node survived a runtime error: ${message}`,
   stoppedAfterRuntimeError: (message: string): string =>
     `a node stopped serving after a runtime error: ${message}`,
 } as const;

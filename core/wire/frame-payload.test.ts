@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeUntrusted, decodePayload, encodePayload } from './frame-payload.ts';
 
@@ -22,8 +22,8 @@ const plain = fc.letrec<{ value: unknown }>((tie) => ({
 })).value;
 
 describe('payloads', () => {
-  it('round-trip plain data', () => {
-    fc.assert(
+  it('round-trip plain data', async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         const bytes = encodePayload(value);
         expect(decodePayload(bytes)).toEqual(value);
@@ -32,8 +32,8 @@ describe('payloads', () => {
     );
   });
 
-  it('from untrusted sources are rejected if truncated or followed by extra bytes', () => {
-    fc.assert(
+  it('from untrusted sources are rejected if truncated or followed by extra bytes', async () => {
+    await fc.assert(
       fc.property(plain, fc.nat(), (value, at) => {
         const bytes = encodePayload(value);
         const cut = at % bytes.length;
@@ -43,8 +43,8 @@ describe('payloads', () => {
     );
   });
 
-  it('from untrusted sources either decode to plain data or throw', () => {
-    fc.assert(
+  it('from untrusted sources either decode to plain data or throw', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         let value: unknown;
         try {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeFrame, createFrameReader } from './frame.ts';
 
@@ -10,8 +10,8 @@ function pieces(bytes: Uint8Array, cuts: readonly number[]): Uint8Array[] {
 }
 
 describe('frames', () => {
-  it('are read back unchanged, however the stream is chunked', () => {
-    fc.assert(
+  it('are read back unchanged, however the stream is chunked', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 8 }),
         fc.array(fc.nat(), { maxLength: 20 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type RespReply,
@@ -55,8 +55,8 @@ const anyReply = fc.letrec<{ reply: RespReply }>((tie) => ({
 })).reply;
 
 describe('the reply parser', () => {
-  it("parses a server's output, however it is chunked", () => {
-    fc.assert(
+  it("parses a server's output, however it is chunked", async () => {
+    await fc.assert(
       fc.property(fc.array(anyReply), fc.integer({ min: 1, max: 7 }), (replies, step) => {
         const text = replies.map(write).join('');
         const chunks = Array.from({ length: Math.ceil(text.length / step) }, (_, at) =>
@@ -114,8 +114,8 @@ describe('the reply parser', () => {
     expect(parse(['+1234567\r\n', '$4\r\nabcd\r\n'], limits)).toHaveLength(2);
   });
 
-  it('parses, waits or rejects on random bytes, and never hangs', () => {
-    fc.assert(
+  it('parses, waits or rejects on random bytes, and never hangs', async () => {
+    await fc.assert(
       fc.property(fc.stringMatching(/^[-+:$*0-9a\r\n]{0,40}$/), (text) => {
         try {
           parse([text]);

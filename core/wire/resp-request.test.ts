@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type RequestLimits, RequestSyntaxError, createRequestParser } from './resp-request.ts';
 
@@ -37,8 +37,8 @@ const byteString = fc
   .map((codes) => String.fromCharCode(...codes));
 
 describe('requests', () => {
-  it('are parsed unchanged, for any bytes and any chunking', () => {
-    fc.assert(
+  it('are parsed unchanged, for any bytes and any chunking', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.array(byteString, { minLength: 1, maxLength: 8 }), { maxLength: 5 }),
         fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1, maxLength: 5 }),
@@ -86,9 +86,9 @@ describe('requests', () => {
     expect(() => parse(stream, [1])).toThrow(reason);
   });
 
-  it('have a length that is read as a regular expression and `Number` read it', () => {
+  it('have a length that is read as a regular expression and `Number` read it', async () => {
     const unit = fc.constantFrom('0', '1', '9', '-', '+', '/', ':', ' ', '0'.repeat(17));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 4 }), (text) => {
         const size = /^-?\d{1,18}$/.test(text) ? Number(text) : NaN;
         const header = `*1\r\n$${text}\r\n`;
@@ -101,8 +101,8 @@ describe('requests', () => {
     );
   });
 
-  it('of random bytes are either parsed or rejected', () => {
-    fc.assert(
+  it('of random bytes are either parsed or rejected', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const parser = createRequestParser(limits);
         parser.push(bytes);

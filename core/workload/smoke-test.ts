@@ -1,4 +1,5 @@
 import type { Op, OpEvent, OpName, Outcome } from '../history/event.ts';
+import type { Json } from '../json.ts';
 
 /**
  * Sequential operations on one unused object, whose results are known in advance. It tests the
@@ -13,6 +14,21 @@ export interface SmokeTest {
   run(session: SmokeSession): Promise<SmokeProblem | null>;
   /** @internal Absent if no operation shows the effect of another. */
   readonly visibility?: VisibilityTest | undefined;
+}
+
+/** A smoke test of fixed steps on a new key. */
+export interface SmokeCase extends SmokeTest {
+  readonly steps: readonly SmokeStep[];
+  /** The result of its last step, such as `2`. */
+  readonly expected: string;
+}
+
+export interface SmokeStep {
+  readonly op: OpName;
+  readonly value: Json;
+  readonly wanted: 'ok' | 'failure' | { readonly result: Json; readonly isUnordered?: boolean };
+  /** Present if a system need not support this step. It says what a refusal means for a run. */
+  readonly ifRefused?: string;
 }
 
 /** An update, and a lookup that shows it on another node or after a restart. The object may be in use. */
@@ -32,6 +48,10 @@ export interface VisibilityTest {
 
 export interface SentUpdate {
   lookUp(client: SmokeClient): Promise<Visibility>;
+  /** Whether a lookup recognizes this very update, and may be sent to any number of nodes. */
+  readonly isExact?: boolean;
+  /** Sends a later update, without which some replicas do not apply this one. */
+  push?(): Promise<void>;
   /** Repeats the update if a lookup has undone it. */
   renew?(): Promise<void>;
   undo?(): Promise<void>;
@@ -46,6 +66,12 @@ export interface SmokeProblem {
   readonly advice: string;
   /** @internal Set if the client may be right and the system wrong, so that a run should follow. */
   readonly mayBeViolation?: boolean;
+  /** @internal Set if the client misreads a response, which no delay can explain. */
+  readonly isMisread?: boolean;
+  /** @internal Set if the system only lacks something that a run can do without. */
+  readonly isUnsupported?: boolean;
+  /** @internal The result that the failed step should have had. */
+  readonly expected?: string;
 }
 
 /** A client of a cluster without faults. Its keys are unused. */
@@ -70,7 +96,8 @@ export interface SmokeSession {
 }
 
 /** A client that may be bound to one node. */
-export type SmokeClient = Pick<SmokeSession, 'send' | 'sendAsRival' | 'events'>;
+export type SmokeClient = Pick<SmokeSession, 'send' | 'sendAsRival' | 'events'> &
+  Partial<Pick<SmokeSession, 'usesKeys'>>;
 
 /** Elections after a start can take as long as a failover. */
 export const writeDeadlineMs = 30_000;

@@ -5,7 +5,7 @@ import type { History, Operation } from '../history/history.ts';
 import type { Json, JsonObject } from '../json.ts';
 import type { Rng } from '../math/rng.ts';
 import type { Settings } from '../options/settings.ts';
-import type { SmokeTest } from './smoke-test.ts';
+import type { SmokeCase, SmokeTest } from './smoke-test.ts';
 import type { Verdict } from '../verdict/verdict.ts';
 
 /** `maelstrom`: the operations of Maelstrom's workloads, some of which have no key. */
@@ -41,6 +41,8 @@ export interface Workload {
   readonly probe?: (key: number, value: number) => Probe;
   /** Creates its smoke test. Default: one that is derived from its probe, or else its generator. */
   readonly smokeTest?: (options: WorkloadOptions) => SmokeTest;
+  /** @internal Lists further smoke tests, of single operations on unused keys, for `dtest try`. */
+  readonly smokeCases?: (options: Pick<WorkloadOptions, 'checkerOptions'>) => readonly SmokeCase[];
   /** Creates the checker of the history. */
   readonly checker: (options: WorkloadOptions) => Checker;
   /** Describes what the checker verifies with these options. */
@@ -106,18 +108,20 @@ export interface Probe {
 export interface CheckerSpec {
   readonly name: string;
   readonly model?: string;
+  /** The options that the workload gives it in every run, unless the run has others. */
+  readonly options?: JsonObject;
   /** The further registered checkers that it is composed with. */
   readonly otherNames?: readonly string[];
   /** Options that the workload understands in addition to that checker's own. */
   readonly extraOptions: readonly string[];
-  /** @internal Whether `staleReads` may also be `regular` or `cache`. */
+  /** @internal Whether `staleReads` may also be `followers`, `regular` or `cache`. */
   readonly hasWeakRegisters?: boolean;
 }
 
 /** The checker options of a run. The runner itself reads the two that are named here. */
 export type PlannedCheckerOptions = JsonObject & {
-  /** Only registers support `regular` and `cache`. */
-  readonly staleReads?: 'convict' | 'allow' | 'regular' | 'cache';
+  /** Only registers support `followers`, `regular` and `cache`. */
+  readonly staleReads?: 'forbid' | 'allow' | 'followers' | 'regular' | 'cache';
   /** The deadline for convergence, from the end of the workload. */
   readonly settleMs?: number;
 };

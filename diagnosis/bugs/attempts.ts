@@ -2,7 +2,8 @@
 import { sameData } from '../../core/collections/same-data.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
-import { type Bug, isDoubt } from './identity.ts';
+import type { Bug } from '../../core/verdict/bug.ts';
+import { isDoubt } from './identity.ts';
 import {
   type BugPattern,
   type RememberedBug,
@@ -97,9 +98,14 @@ export function describeHiding({ title }: Bug): AttemptOutcome {
 
 /** A run lists one failure of each signature, and only the first of its wrong results. */
 function mayHide(bug: ShownBug, target: Bug): boolean {
-  const signaturesOfBug = [bug.identity.failure, bug.formerIdentity?.failure];
+  const signaturesOfBug = [bug.identity.failure, bug.symptom?.failure];
   if (signaturesOfBug.includes(target.identity.failure)) return true;
-  return isResult(target) && (isResult(bug) || bug.consequences !== undefined);
+  return isResult(target) && hidesWrongResults(bug);
+}
+
+/** Whether a run with this bug can show no other wrong result. */
+export function hidesWrongResults(bug: ShownBug): boolean {
+  return isResult(bug) || bug.consequences !== undefined;
 }
 
 function isResult({ identity }: Bug): boolean {

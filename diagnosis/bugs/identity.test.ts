@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { identifyFormerCause, includesFormer } from './former-identity.ts';
-import { type Bug, identifyCause, isSameBug } from './identity.ts';
+import { identifyCause, isSameBug } from './identity.ts';
 import type { CauseLink, CauseViolation } from '../../core/verdict/cause.ts';
 
 const seen = { summary: 'key 3 on n2', atNs: 5, node: 'n2' };
@@ -25,16 +24,13 @@ const file = (name: string, number = 1) => ({
 });
 const zeros = { kind: 'damage', origin: 'power loss', form: 'zeros', ...file('wal') } as const;
 const full = { kind: 'failed-call', verb: 'write to', error: 'ENOSPC', ...file('wal') } as const;
-const after = (relation: 'restarted' | 'cut-off' | 'targeted', name: string): CauseLink => ({
+const after = (relation: 'restarted' | 'cut-off', name: string): CauseLink => ({
   kind: 'fault',
   relation,
   atNs: 1,
   fault: { faultId: 0, name },
 });
-const bug = (violation: CauseViolation, link: CauseLink) =>
-  identifyFormerCause({ violation, link });
-const includesBug = (one: Bug, other: Bug) => includesFormer(one.identity, other.identity);
-const current = (violation: CauseViolation, link: CauseLink) => identifyCause({ violation, link });
+const bug = (violation: CauseViolation, link: CauseLink) => identifyCause({ violation, link });
 
 it.each([
   ['the form of a damage', bug(lost, zeros), bug(lost, { ...zeros, form: 'truncated' })],
@@ -42,21 +38,15 @@ it.each([
   ['the error of a call', bug(lost, full), bug(lost, { ...full, error: 'short' })],
   ['how a loss shows', bug(lost, zeros), bug(either, zeros)],
   [
-    'what restarted a node',
-    bug(lost, after('restarted', 'kill')),
-    bug(stale, after('restarted', 'power')),
-  ],
-  [
     'the fault before a crash',
     bug(crash('in flush'), noFault),
     bug(crash('in flush'), after('restarted', 'kill')),
   ],
-])('in 0.4.0, %s does not make another bug', (_, one, other) => {
+])('%s does not make another bug', (_, one, other) => {
   expect(isSameBug(one, other)).toBe(true);
 });
 
 it.each([
-  ['the anomaly', bug(stale, noFault), bug(lost, noFault)],
   ['a link', bug(lost, noFault), bug(lost, zeros)],
   ['a link beside none', bug(lost, unlinked), bug(lost, zeros)],
   ['the damaged file', bug(lost, zeros), bug(lost, { ...zeros, ...file('snapshot') })],
@@ -67,22 +57,9 @@ it.each([
   ],
   ['the failed call', bug(lost, full), bug(lost, { ...full, verb: 'fsync of' })],
   ['a value that no client wrote', bug(lost, zeros), bug(anomaly('value never written'), zeros)],
-  ['the relation to a fault', bug(stale, after('cut-off', 'partition')), bug(stale, noFault)],
-  [
-    'a custom fault',
-    bug(stale, after('targeted', 'backup')),
-    bug(stale, after('targeted', 'compact')),
-  ],
   ['the place of a crash', bug(crash('in flush'), noFault), bug(crash('in load'), noFault)],
-])('in 0.4.0, %s tells two bugs apart', (_, one, other) => {
-  expect([includesBug(one, other), includesBug(other, one)]).toEqual([false, false]);
-});
-
-it('a vague failure belongs to a precise bug, and never the reverse', () => {
-  const precise = bug(stale, noFault);
-  for (const vague of [bug(stale, unlinked), bug(either, noFault), bug(either, unlinked)]) {
-    expect([includesBug(precise, vague), includesBug(vague, precise)]).toEqual([true, false]);
-  }
+])('%s tells two bugs apart', (_, one, other) => {
+  expect(isSameBug(one, other)).toBe(false);
 });
 
 it('an identity has the values that projects have committed', () => {
@@ -110,8 +87,8 @@ it.each<[string, CauseViolation, CauseLink]>([
   ['outage', outage, full],
   ['exited', { ...crash('exited'), isUnnamed: true }, unlinked],
 ])('a failure that names no place is only a symptom, such as %s', (failure, ...cause) => {
-  expect(current(...cause)).toMatchObject({ isApproximate: true });
-  expect(current(...cause).identity).toEqual({ failure });
+  expect(bug(...cause)).toMatchObject({ isApproximate: true });
+  expect(bug(...cause).identity).toEqual({ failure });
 });
 
 it.each([
@@ -119,6 +96,6 @@ it.each([
   ['a failed call', lost, full],
   ['a crash', crash('in flush'), unlinked],
   ['a crash on a file', crash('in load'), zeros],
-] as const)('%s is exact, and has the same identity as in 0.4.0', (_, violation, link) => {
-  expect(current(violation, link)).toEqual(bug(violation, link));
+] as const)('%s is exact', (_, violation, link) => {
+  expect(bug(violation, link)).not.toHaveProperty('isApproximate');
 });

@@ -6,44 +6,41 @@
 // two mistakes in a protocol look alike, and one mistake shows as many anomalies near many faults. Any
 // other failure therefore has an approximate identity, which is only its symptom.
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
-import { type Cause, type CauseViolation, describeCause } from '../../core/verdict/cause.ts';
+import {
+  type Cause,
+  type CauseLink,
+  type CauseViolation,
+  describeCause,
+} from '../../core/verdict/cause.ts';
+import type { Bug, BugIdentity } from '../../core/verdict/bug.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
+import { classifyReason } from '../failure-kind.ts';
 
-/** What all failures of one bug have in common. Projects commit it, so its values must never be reworded. */
-export interface BugIdentity {
-  /** The signature of the violation, such as the message of a crash, or else `wrong result` or `outage`. */
+export const identityFields: readonly (keyof BugIdentity)[] = [
+  'failure',
+  'anomaly',
+  'after',
+  'file',
+  'call',
+  'judgment',
+];
+
+/** How one violation showed. It differs between the runs of a bug, so it can only narrow what a bug file covers. */
+export interface BugSymptom {
+  /** The signature of the violation. For a custom checker, it has the sentence without its particulars. */
   readonly failure: string;
-  /** For a wrong result that is traced to a file, such as `lost write`. */
   readonly anomaly?: string;
-  /** What happened to that file, such as `power loss`. */
-  readonly after?: string;
-  /** The pattern of the file that was damaged, or whose call failed. */
-  readonly file?: string;
-  /** The call that failed, such as `fsync of`. */
-  readonly call?: string;
-  /** A custom fault that acted on the node. Only identities of 0.4.0 have it. */
-  readonly fault?: string;
-  /** `doubt` for a finding that may be a bug, and makes its run unknown. Absent for a violation. */
-  readonly judgment?: string;
-}
-
-const causeFields = ['failure', 'anomaly', 'after', 'file', 'call', 'fault'] as const;
-
-export const identityFields: readonly (keyof BugIdentity)[] = [...causeFields, 'judgment'];
-
-export interface Bug {
-  readonly identity: BugIdentity;
-  /** Its cause in words, without nodes and times. */
-  readonly title: string;
-  /** Set if the identity is only a symptom, which several bugs may share. */
-  readonly isApproximate?: true;
+  /** What the records link it to, such as `no-fault` or `restarted`, followed by any custom fault, file and call. */
+  readonly link: string;
 }
 
 /** Returns a string that is equal exactly for equal identities. Saved campaigns contain it. */
 export function formatIdentity(identity: BugIdentity): string {
-  const fields = identity.judgment === undefined ? causeFields : identityFields;
-  return JSON.stringify(fields.map((field) => identity[field] ?? null));
+  const { failure, anomaly, after, file, call, judgment } = identity;
+  // The sixth place is unused. The names of bug files are derived from this text, so it stays.
+  const fields = [failure, anomaly, after, file, call, null];
+  return JSON.stringify(judgment === undefined ? fields : [...fields, judgment]);
 }
 
 export function isSameBug(one: Pick<Bug, 'identity'>, other: Pick<Bug, 'identity'>): boolean {
@@ -56,7 +53,13 @@ export function isDoubt({ identity }: Pick<Bug, 'identity'>): boolean {
 
 /** Whether clients or replicas saw something wrong. Once the state is wrong, more of those follow. */
 export function isWrongResult({ kind }: CauseViolation): boolean {
-  return ['anomaly', 'two-leaders', 'diverged-replicas', 'false-mismatch'].includes(kind);
+  return [
+    'anomaly',
+    'two-leaders',
+    'diverged-replicas',
+    'false-mismatch',
+    'unparsed-read',
+  ].includes(kind);
 }
 
 /** Returns the bug of a violation. */
@@ -81,6 +84,30 @@ export function identifyCause(cause: Cause): Bug {
   };
 }
 
+/** Returns undefined for a failure of a process, whose identity says all that is known. */
+export function describeSymptom({ violation, link }: Cause): BugSymptom | undefined {
+  if (violation.kind === 'crash' || violation.kind === 'logged-failure') return undefined;
+  if (violation.kind !== 'anomaly') return { failure: violation.signature, link: nameLink(link) };
+  const { checker, signature, summary, anomaly, isRule } = violation;
+  const isCustom = isRule === true && !['invariants', 'logs', 'log-patterns'].includes(checker);
+  const failure = isCustom ? `${checker}: ${classifyReason(summary)}` : signature;
+  return { failure, anomaly, link: nameLink(link) };
+}
+
+function nameLink(link: CauseLink): string {
+  switch (link.kind) {
+    case 'no-fault':
+    case 'unlinked':
+      return link.kind;
+    case 'fault':
+      return link.relation === 'targeted' ? `targeted ${link.fault.name}` : link.relation;
+    case 'damage':
+      return [link.origin, link.pathPattern, link.afterFailedCall?.verb ?? []].flat().join(' ');
+    case 'failed-call':
+      return `${link.kind} ${link.pathPattern} ${link.verb}`;
+  }
+}
+
 /** The signature of a custom checker has the user's own words. */
 function labelRule(violation: CauseViolation): string {
   const { signature } = violation;
@@ -90,7 +117,7 @@ function labelRule(violation: CauseViolation): string {
 }
 
 /** A lost write shows as a stale read if its key is overwritten before the loss is certain. */
-export const lossAnomalies = ['stale read', 'lost write', 'stale read or lost write'];
+const lossAnomalies = ['stale read', 'lost write', 'stale read or lost write'];
 
 /** The form of a damage and the error of a call are left out, because the seed chooses them. */
 function identifyLoss({ violation, link }: Cause, shown: string): Bug {

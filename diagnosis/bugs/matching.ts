@@ -2,9 +2,10 @@
 // match that is too wide lets a gate pass, so every match also says whether it is certain.
 import type { FaultClass } from '../../core/faults/fault-class.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
-import { includesFormer } from './former-identity.ts';
-import { type Bug, formatIdentity, isDoubt, isSameBug } from './identity.ts';
+import type { Bug } from '../../core/verdict/bug.ts';
+import { type BugSymptom, formatIdentity, isDoubt, isSameBug } from './identity.ts';
 import { type Judged, type ShownBug, isUnexplained, listBugsAndDoubts } from './run-bugs.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 
 /** The failures that count as one bug: those with its identity that also meet these conditions. */
 export interface BugPattern extends Bug {
@@ -12,8 +13,8 @@ export interface BugPattern extends Bug {
   readonly needs?: readonly FaultClass[] | undefined;
   /** A text that a node must have logged. It makes the bug exact, and `needs` then only tells seeds how to avoid it. */
   readonly logLine?: string | undefined;
-  /** Set if `identity` is one of 0.4.0. */
-  readonly isFormer?: true | undefined;
+  /** If present, a failure with one of these symptoms is covered, and no other approximate one. The first is the likeliest. */
+  readonly symptoms?: readonly BugSymptom[] | undefined;
 }
 
 export interface RememberedBug extends BugPattern {
@@ -22,9 +23,9 @@ export interface RememberedBug extends BugPattern {
 }
 
 /** Returns a string that is equal exactly for patterns that cover the same failures. */
-export function formatPattern({ identity, needs, logLine }: BugPattern): string {
-  const condition = logLine ?? needs;
-  return formatIdentity(identity) + (condition === undefined ? '' : JSON.stringify(condition));
+export function formatPattern({ identity, needs, logLine, symptoms }: BugPattern): string {
+  const conditions = [logLine ?? needs, symptoms].filter((each) => each !== undefined);
+  return formatIdentity(identity) + conditions.map((each) => JSON.stringify(each)).join('');
 }
 
 export function covers(pattern: BugPattern, bug: ShownBug): boolean {
@@ -35,10 +36,16 @@ export function covers(pattern: BugPattern, bug: ShownBug): boolean {
     : bug.logLines?.includes(logLine) === true;
 }
 
+/** With such a file, no campaign could fail for a wrong result. */
+export function coversEveryWrongResult({ identity, needs, logLine }: BugPattern): boolean {
+  const isSymptom = isSameBug({ identity }, { identity: { failure: signatures.wrongResult } });
+  return isSymptom && needs?.length === 0 && logLine === undefined;
+}
+
 function hasIdentityOf(pattern: BugPattern, bug: ShownBug): boolean {
-  const { identity } = pattern;
-  if (pattern.isFormer === true)
-    return includesFormer(identity, bug.formerIdentity ?? bug.identity);
+  const { identity, symptoms } = pattern;
+  if (symptoms?.some((each) => hasSymptom(bug, each)) === true) return true;
+  if (symptoms !== undefined && bug.isApproximate === true) return false;
   // A crash is only a doubt if a fault may explain it, but it is still the same place in the program.
   const isSamePlace =
     isDoubt(bug) && bug.isApproximate !== true && identity.failure === bug.identity.failure;
@@ -49,7 +56,7 @@ function hasIdentityOf(pattern: BugPattern, bug: ShownBug): boolean {
 export function isCertain(pattern: BugPattern, bug: ShownBug): boolean {
   if (pattern.logLine !== undefined) return true;
   if (bug.isApproximate === true) return false;
-  return pattern.isFormer !== true || isSameBug(pattern, bug);
+  return pattern.symptoms === undefined || isSameBug(pattern, bug);
 }
 
 /**
@@ -65,7 +72,7 @@ export function findRemembered<File extends RememberedBug>(
     return [
       Number(file.logLine !== undefined),
       Number(isSure),
-      Number(file.isFormer === true && isSameBug(file, { identity: getFormerIdentity(bug) })),
+      Number(hasSymptom(bug, file.symptoms?.[0])),
       Number(file.status === (isSure ? 'fixed' : 'known')),
       file.needs?.length ?? 0,
     ];
@@ -77,8 +84,8 @@ export function findRemembered<File extends RememberedBug>(
   return files.filter((file) => covers(file, bug)).sort(compare)[0];
 }
 
-function getFormerIdentity({ identity, formerIdentity = identity }: ShownBug): Bug['identity'] {
-  return formerIdentity;
+function hasSymptom({ symptom }: ShownBug, wanted: BugSymptom | undefined): boolean {
+  return symptom !== undefined && sameData(symptom, wanted);
 }
 
 export function isKnown(files: readonly RememberedBug[], bug: ShownBug): boolean {
@@ -103,16 +110,17 @@ export function explainUndecided(
 }
 
 /**
- * Whether a failure is the bug that a command follows. This is wider than `covers` only for a bug of an
- * older version, which may have been a later wrong result of its run, or have only a signature.
+ * Whether a failure is the bug that a command follows. This is wider than `covers` for a bug of which only
+ * a signature or a symptom is known, which may show in another way, or as a later wrong result of its run.
  */
 export function isFollowed(pattern: BugPattern, bug: ShownBug): boolean {
-  const { identity } = pattern;
-  const former = [getFormerIdentity(bug), ...(bug.consequences ?? [])];
-  if (isUnexplained(pattern))
-    return [bug.identity, ...former].some(({ failure }) => failure === identity.failure);
-  if (pattern.isFormer !== true || pattern.logLine !== undefined) return covers(pattern, bug);
-  return former.some((each) => includesFormer(identity, each) || includesFormer(each, identity));
+  if (isUnexplained(pattern)) return hasSignature(bug, pattern.identity.failure);
+  const [symptom] = pattern.logLine === undefined ? (pattern.symptoms ?? []) : [];
+  return covers(pattern, bug) || (symptom !== undefined && hasSignature(bug, symptom.failure));
+}
+
+function hasSignature({ identity, symptom, consequences = [] }: ShownBug, wanted: string): boolean {
+  return [identity.failure, symptom?.failure, ...consequences].includes(wanted);
 }
 
 export function showsBug(results: Judged, pattern: BugPattern): boolean {

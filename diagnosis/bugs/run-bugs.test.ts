@@ -42,11 +42,6 @@ it('a log line counts for a wrong result only if it came first, or has no time',
   );
 });
 
-it('the bugs of a run of 0.4.0 keep their numbers', () => {
-  const failures = listBugs(judge([diverged, stale, crash], {})).map((bug) => bug.identity.failure);
-  expect(failures).toEqual(['diverged', 'stale', 'in apply']);
-});
-
 it('a doubt can be remembered, unless it is a check that could not finish', () => {
   const findings = (['outage', 'incomplete-check'] as const).map((kind) => ({
     kind,
@@ -81,11 +76,4 @@ it.each<[boolean, Failure, Failure]>([
   const [one, other] = await Promise.all(both.map(([text, rule]) => findCustomBug(text, rule)));
   expect(covers(one!, other!)).toBe(isSame);
   expect(one).not.toHaveProperty('isApproximate');
-});
-
-it('a file of 0.4.0 still covers the failure of its custom checker', async () => {
-  const identity = { failure: 'seats: broken', anomaly: 'seats violation', after: 'no-fault' };
-  const bug = await findCustomBug('broken (a seat is sold twice)', 'double booking');
-  expect(bug.title).toBe('seats: double booking');
-  expect(covers({ identity, title: '', isFormer: true }, bug)).toBe(true);
 });

@@ -7,14 +7,13 @@ import type { Results } from '../../core/run/run.ts';
 import type { Cause, CauseViolation } from '../../core/verdict/cause.ts';
 import { classifyReason, getFailureSignature } from '../failure-kind.ts';
 import { listClassesBefore, listLinesOf } from './exposure.ts';
-import { identifyFormerCause, includesFormer } from './former-identity.ts';
+import type { Bug } from '../../core/verdict/bug.ts';
 import {
-  type Bug,
-  type BugIdentity,
+  type BugSymptom,
+  describeSymptom,
   formatIdentity,
   identifyCause,
   identifyDoubt,
-  isSameBug,
   isWrongResult,
 } from './identity.ts';
 
@@ -25,23 +24,23 @@ export type Judged = Pick<
 
 /** A bug as one run shows it, with everything that decides which bug files cover it. It is plain JSON. */
 export interface ShownBug extends Bug {
-  /** The classes of faults that the run had before the violation. Absent in older results. */
+  /** The classes of faults that the run had before the violation. Absent if they were not recorded. */
   readonly faultClasses?: readonly FaultClass[];
   /** The watched lines that count for it. Absent if there are none. */
   readonly logLines?: readonly string[];
   /** See `RunFinding`. */
   readonly unreadSignal?: string;
-  /** Set if an older version saved the run, so that `identity` is that version's. */
-  readonly isFormer?: true;
-  /** The identity that 0.4.0 gave it. Absent if that is the same. */
-  readonly formerIdentity?: BugIdentity;
-  /** The wrong results that followed it, as 0.4.0 identified them. Absent if there are none. */
-  readonly consequences?: readonly BugIdentity[];
+  /** Absent for a failure of a process, and without a cause. */
+  readonly symptom?: BugSymptom;
+  /** See `BugPattern`. Present for an independent wrong result, which another run may show only as a consequence. */
+  readonly symptoms?: readonly BugSymptom[];
+  /** The signatures of the wrong results that followed it. Absent if there are none. */
+  readonly consequences?: readonly string[];
 }
 
 /** A bug of a run, with the earliest of its violations. */
 export interface RunBug extends ShownBug {
-  /** Absent for a doubt, if an older version saved the run, and if the cause could not be determined. */
+  /** Absent for a doubt, and if the cause could not be determined. */
   readonly cause?: Cause;
   /** The violation or the doubt, with nodes, values and times. Absent if only its signature is known. */
   readonly summary?: string;
@@ -55,56 +54,42 @@ const unexplained = 'unexplained';
 /** Lists the bugs that a run shows, earliest first. An invalid run has at least one, and no other run has any. */
 export function listBugs(results: Judged): readonly RunBug[] {
   if (results.valid !== 'invalid') return [];
-  const { causes = [], exposure } = results;
-  const bugs = exposure === undefined ? listFormerBugs(causes) : listCurrentBugs(causes, results);
+  const { causes = [] } = results;
   // A violation without a cause must not pass for one of the others, which may be known.
   const others = listSignatures(results).filter((signature) =>
     causes.every(({ violation }) => violation.signature !== signature),
   );
-  // The signature of a verdict is computed again, and may differ from the one that an older version saved.
-  const isRenamed = exposure === undefined && causes.length > 0;
-  const saved = new Set(results.findings?.map(({ cause }) => cause));
-  return [
-    ...bugs,
-    ...others.filter((each) => !isRenamed || saved.has(each)).map(createUnexplainedBug),
-  ];
+  return [...listExplainedBugs(causes, results), ...others.map(createUnexplainedBug)];
 }
 
-function listCurrentBugs(causes: readonly Cause[], results: Judged): RunBug[] {
+function listExplainedBugs(causes: readonly Cause[], results: Judged): RunBug[] {
   const first = causes.find(({ violation }) => isWrongResult(violation));
   // A rule of the user has no time, or names its own mistake, so it is never taken for a consequence.
   const consequences = causes.filter(
-    (each) => each !== first && isWrongResult(each.violation) && each.violation.isRule !== true,
+    ({ violation }) =>
+      violation !== first?.violation &&
+      isWrongResult(violation) &&
+      violation.isRule !== true &&
+      violation.isIndependent !== true,
   );
   const bugs = causes
     .filter((cause) => !consequences.includes(cause))
     .map((cause): RunBug => {
       const bug = identifyCause(cause);
-      const former = identifyFormerCause(cause);
-      const { atNs, unreadSignal } = cause.violation;
-      const later = cause === first ? listDistinct(consequences.map(identifyFormerCause)) : [];
+      const symptom = describeSymptom(cause);
+      const { atNs, unreadSignal, isIndependent } = cause.violation;
+      const later = cause === first ? consequences.map(({ violation }) => violation.signature) : [];
       return {
         ...bug,
         ...describeCircumstances(results, atNs, cause.violation),
         ...(unreadSignal !== undefined && { unreadSignal }),
-        ...(!isSameBug(bug, former) && { formerIdentity: former.identity }),
-        ...(later.length > 0 && { consequences: later.map(({ identity }) => identity) }),
+        ...(symptom && { symptom }),
+        ...(symptom && isIndependent && bug.isApproximate && { symptoms: [symptom] }),
+        ...(later.length > 0 && { consequences: [...new Set(later)] }),
         ...locateCause(cause),
       };
     });
   return listDistinct(bugs);
-}
-
-/** The bugs of an older run keep their identities and their numbers, which commands such as `RUN#2` name. */
-function listFormerBugs(causes: readonly Cause[]): RunBug[] {
-  const all = causes.map((cause): RunBug => ({
-    ...identifyFormerCause(cause),
-    isFormer: true,
-    ...locateCause(cause),
-  }));
-  const findMorePrecise = (bug: RunBug): RunBug | undefined =>
-    all.find((each) => !isSameBug(each, bug) && includesFormer(each.identity, bug.identity));
-  return listDistinct(all.map((bug) => findMorePrecise(bug) ?? bug));
 }
 
 function locateCause(cause: Cause): Pick<RunBug, 'cause' | 'summary' | 'atNs'> {

@@ -7,7 +7,6 @@ import type { Operation } from '../../core/history/history.ts';
 import type { InvariantViolation } from '../../core/protocol/invariant.ts';
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { findQuotedExample } from '../../core/verdict/old-verdicts.ts';
 import { isCycle, isFailure, isInvariantViolation } from './guards.ts';
 import { filterItems, isFiniteNumber, isList, isString, parseName } from './json.ts';
 import type { Access } from './accesses.ts';
@@ -83,7 +82,9 @@ export function findWorstViolation(
   return (
     all.find(({ field }) => field === part.details?.worstKind) ??
     all.find(({ field }) => soleFields.includes(field)) ??
-    findQuotedExample(part, all)
+    // One cycle can be an example of several anomalies. The summary names one of them.
+    all.find(({ field, summary }) => part.summary.includes(`${field}: ${summary}`)) ??
+    all.find(({ summary }) => part.summary.includes(summary))
   );
 }
 

@@ -109,7 +109,7 @@ export function resolveViolation(
   );
   const [key = null, otherKey] = new Set(operations.map((each) => parseName(each.key)));
   const faults = decodeFaults(faultEvents).filter(({ status }) => status !== 'skipped');
-  // Causes of older results have no ID.
+  // A cause without an ID is recognized by its summary.
   const linkedIds = causes
     .filter(({ violation: { id, summary: saved } }) =>
       id === undefined

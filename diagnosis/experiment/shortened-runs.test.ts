@@ -74,12 +74,21 @@ it('does not take another bug for the failure, and says that it has seen one', a
   expect(experiment).toMatchObject({ act: { number: 6 }, otherBug: 'a crash', shownAs: 'read 6' });
 });
 
-it('names no act after a wrong result, although shorter runs quote another one', async () => {
-  const own = { ...bug, atNs: 4, isWrongResult: true } as const;
-  const other = createBug('another file', { isWrongResult: true });
+const own = { ...bug, atNs: 4, isWrongResult: true } as const;
+const other = createBug('another file', { isWrongResult: true });
+
+it('takes any wrong result that no file covers for the failure', async () => {
   const { experiment } = await examine(30, (acts) => ({
-    bugs: [acts < 25 ? other : own],
+    bugs: acts < 2 ? [] : [acts < 25 ? other : own],
   }));
+  expect(experiment).toMatchObject({ outcome: 'last-needed', act: { number: 2 } });
+  expect(experiment).not.toHaveProperty('otherBug');
+});
+
+it('names no act after a wrong result, although shorter runs quote a known one', async () => {
+  const { experiment } = await examine(30, (acts) => ({ bugs: [acts < 25 ? other : own] }), [
+    { ...other, status: 'known' },
+  ]);
   // Only a run with the first four acts is known to have this wrong result too.
   expect(experiment).toMatchObject({ act: { number: 4 }, otherBug: 'another file' });
 });

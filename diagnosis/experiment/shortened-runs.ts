@@ -63,6 +63,7 @@ export async function findNeededAct(
     const isSameUntilViolation = original.atNs !== undefined && limit >= likely;
     const bug =
       findSameBug(run, subject) ??
+      findUncoveredWrongResult(run, original, subject) ??
       (isSameUntilViolation && mayBeUnlisted(original, run) ? original : undefined);
     if (bug !== undefined) shortest = { limit, bug };
     else if (run.hasGap) break;
@@ -83,6 +84,18 @@ function findSameBug(
 ): ShortenedRunBug | undefined {
   const file = findRemembered(remembered, bug);
   return bugs.find((each) => isFollowed(bug, each) && findRemembered(remembered, each) === file);
+}
+
+/** One defect shows as many wrong results, whose identities differ with the faults, so only a bug file tells them apart. */
+function findUncoveredWrongResult(
+  { bugs }: ShortenedRun,
+  original: ShortenedRunBug,
+  { remembered }: ExperimentSubject,
+): ShortenedRunBug | undefined {
+  if (original.isWrongResult !== true) return undefined;
+  return bugs.find(
+    (each) => each.isWrongResult === true && findRemembered(remembered, each) === undefined,
+  );
 }
 
 /** A checker quotes only some of many wrong results, and chooses others if the rest of the run differs. */

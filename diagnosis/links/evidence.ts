@@ -75,10 +75,8 @@ export function listEvidence(scene: Scene): Evidence[] {
   return all.sort((one, other) => getOrder(one) - getOrder(other));
 }
 
-/** Older results have another signature for the verdict of a custom checker. */
 function hasFinding(verdict: Verdict, { cause }: RunFinding): boolean {
-  const failure = classifyFailure(verdict);
-  return cause === failure?.signature || cause === failure?.formerSignature;
+  return cause === classifyFailure(verdict)?.signature;
 }
 
 function contains(verdict: Verdict, part: Verdict): boolean {

@@ -25,7 +25,7 @@ export function listLinkedViolations(scene: Scene, recording: Recording): Linked
   });
 }
 
-/** Causes of older results have no ID. */
+/** A cause without an ID is recognized by its summary. */
 export function isCauseOf({ violation: { id, summary } }: Cause, evidence: Evidence): boolean {
   return id === undefined ? summary === evidence.summary : id === evidence.id;
 }

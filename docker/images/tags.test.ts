@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ContextFile, contentTag } from './tags.ts';
 
@@ -6,8 +6,8 @@ const file = fc.record({ path: fc.string(), content: fc.uint8Array({ maxLength: 
 const files = fc.uniqueArray(file, { selector: (each) => each.path, maxLength: 6 });
 
 describe('a content tag', () => {
-  it('does not depend on the order of the files', () => {
-    fc.assert(
+  it('does not depend on the order of the files', async () => {
+    await fc.assert(
       fc.property(files, fc.integer(), (all, turn) => {
         const at = all.length === 0 ? 0 : Math.abs(turn) % all.length;
         const turned = [...all.slice(at), ...all.slice(0, at)];
@@ -16,12 +16,12 @@ describe('a content tag', () => {
     );
   });
 
-  it('differs if the files differ', () => {
+  it('differs if the files differ', async () => {
     const plain = (all: readonly ContextFile[]) =>
       JSON.stringify(
         all.map((each) => [each.path, [...each.content]]).sort(([a], [b]) => (a! < b! ? -1 : 1)),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(files, files, (one, other) => {
         expect(contentTag(one) === contentTag(other)).toBe(plain(one) === plain(other));
       }),

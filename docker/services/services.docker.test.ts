@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { messageOf } from '../../core/failure.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { type RunOptions, type SystemDefinition, run, tcp, trySystem } from '../../index.ts';
+import { type RunOptions, type SystemDefinition, bench, run, tcp, trySystem } from '../../index.ts';
 import { ensureImages } from '../images/index.ts';
 
 type Definition = SystemDefinition<unknown>;
@@ -51,15 +51,29 @@ const reset = `${connect}; echo RESET >&3; read -r response <&3; echo "reset: $r
 const afterRows = (script: string) => ({ depends_on: ['rows'], command: shell(script) });
 
 it('the test begins after a job that depends on the nodes, but not after a server', async () => {
-  const seed = afterRows(`sleep 2; ${reset}`);
+  // The job listens too, but not on a port that it declares.
+  const seed = { ...afterRows(`perl /store.pl & sleep 2; ${reset}`), expose: [7200] };
   const notes: string[] = [];
-  const system = define({ rows: {}, seed, front: { depends_on: ['rows'] } });
+  const system = define({ rows: {}, seed, front: { depends_on: ['rows'], expose: [7100] } });
   const { valid, reason, path } = await runBriefly(system, { onNote: (line) => notes.push(line) });
   expect(valid, reason).toBe('valid');
   expect(notes.join()).not.toContain('neither ended nor listened');
   expect(readFileSync(join(path, 'services/seed.log'), 'utf8')).toContain(
     'reset: OK\n[dtest] exited with code 0',
   );
+});
+
+it('the test begins when a service is healthy, and a worker that completes is started again', async () => {
+  const seed = {
+    ...afterRows(`sleep 3; ${reset}; touch /tmp/done; sleep infinity`),
+    restart: 'unless-stopped',
+    healthcheck: { test: 'test -e /tmp/done', interval: '200ms', retries: 500 },
+  };
+  const worker = { ...afterRows('sleep 0.5'), restart: 'always' };
+  const { valid, reason, path } = await runBriefly(define({ rows: {}, seed, worker }));
+  expect(valid, reason).toBe('valid');
+  expect(readFileSync(join(path, 'services/seed.log'), 'utf8')).toContain('reset: OK');
+  expect(readFileSync(join(path, 'services/worker.log'), 'utf8')).toMatch(/exited \d+ times/);
 });
 
 it('a job that fails ends a run and a trial with its log', async () => {
@@ -118,6 +132,22 @@ it('what a job does during the test is not blamed on the nodes', async () => {
     expect.stringMatching(/^the service late exited with code 0 at/),
   ]);
   expect(readFileSync(join(path, 'timeline.log'), 'utf8')).toContain('the service late exited');
+});
+
+it('a service that fails during a round of a benchmark makes it unknown', async () => {
+  const { compose } = defineWithLateService('exit 5');
+  const file = join(project, 'rows.system.mjs');
+  const source = `import { tcp } from '${new URL('../../index.ts', import.meta.url).href}';
+const client = tcp({ read: 'GET {key}', write: 'PUT {key} {value}' });
+export default { name: 'rows', port: 7100, compose: ${JSON.stringify(compose)}, client };`;
+  writeFileSync(file, source);
+  const load = { time: '4s', rounds: 1, keys: 5, rate: 40, concurrency: 2 };
+  const store = join(project, 'store');
+  const { valid, rounds } = await bench({ ...load, systems: file, world: 'docker', store });
+  expect([valid, rounds[0]?.verdict.reason]).toEqual([
+    'unknown',
+    expect.stringMatching(/^the service late exited with code 5 at/),
+  ]);
 });
 
 it('a service that fails without a fault is a doubt, and a step in the story of a later violation', async () => {
@@ -198,12 +228,14 @@ it('a power loss that misses the data has no effect, and the run names that plac
 });
 
 it("a power loss reaches a volume that only the node's image declares", async () => {
-  const name = `dtest-test/rows-${process.pid}`;
+  const label = `dtest-test=rows-${process.pid}`;
   onTestFinished(async () => {
-    await new Docker().getImage(name).remove();
+    const docker = new Docker();
+    for (const { Id } of await docker.listImages({ filters: { label: [label] } }))
+      await docker.getImage(Id).remove();
   });
-  const build = { dockerfile_inline: `FROM ${image}\nVOLUME /opt/rows` };
-  const system = define({ rows: { image: name, build, environment: { ROWS: '/opt/rows/all' } } });
+  const build = { dockerfile_inline: `FROM ${image}\nVOLUME /opt/rows\nLABEL ${label}` };
+  const system = define({ rows: { build, environment: { ROWS: '/opt/rows/all' } } });
   const { valid, reason } = await runBriefly(system, power);
   expect([valid, reason]).toEqual(['invalid', expect.stringMatching(/lost write|stale read/)]);
 });

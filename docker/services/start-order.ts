@@ -15,7 +15,7 @@ export interface Member {
   readonly start: () => Promise<unknown>;
 }
 
-/** `available` means healthy if the service declares a health check, and otherwise started. */
+/** `available` means healthy or completed if the service has a health check, and otherwise started. */
 type RequiredState = Dependency['condition'] | 'available';
 
 interface Prerequisite {
@@ -23,6 +23,8 @@ interface Prerequisite {
   readonly condition: RequiredState;
   readonly isRequired: boolean;
 }
+
+type WaitOptions = Pick<WorldOptions, 'onProgress' | 'onWarning' | 'signal'>;
 
 const minHealthTimeoutMs = 120_000;
 const completionTimeoutMs = 600_000;
@@ -35,8 +37,9 @@ const pollIntervalMs = 200;
 export async function startInOrder(
   nodes: readonly Member[],
   companions: readonly Member[],
-  { onProgress: report = () => undefined, signal }: Pick<WorldOptions, 'onProgress' | 'signal'>,
+  options: WaitOptions,
 ): Promise<void> {
+  const { onProgress, signal } = options;
   const members = [...companions, ...nodes];
   const listDeclared = (member: Member): Prerequisite[] => listPrerequisites(member, members);
   const declared = members.flatMap(listDeclared);
@@ -61,10 +64,10 @@ export async function startInOrder(
   const satisfy = async ({ member, condition, isRequired }: Prerequisite): Promise<void> => {
     await startOnce(member);
     try {
-      await waitForCondition(member, condition, { report, signal: ended });
+      await waitForCondition(member, condition, { ...options, signal: ended });
     } catch (error) {
       if (isRequired || ended.aborted) throw error;
-      report(`continuing without the optional ${member.name}: ${messageOf(error)}`);
+      onProgress?.(`continuing without the optional ${member.name}: ${messageOf(error)}`);
     }
   };
   const startAfterPrerequisites = async (member: Member): Promise<void> => {
@@ -100,25 +103,33 @@ export function dependsOnNode(
   );
 }
 
-async function waitForCondition(
+/** Rejects with the member's log if it fails to reach the state. */
+export async function waitForCondition(
   { name, container, settings }: Member,
   condition: RequiredState,
-  { report, signal }: { readonly report: (message: string) => void; readonly signal: AbortSignal },
+  { onProgress, onWarning, signal }: WaitOptions,
 ): Promise<void> {
-  const check = settings?.healthCheck;
-  const declaresCheck = check !== undefined && check.test.length > 0 && check.test[0] !== 'NONE';
-  if (condition === 'started' || (condition === 'available' && !declaresCheck)) return;
+  if (condition === 'started') return;
+  const check = await findHealthCheck(container);
+  if (condition === 'available' && check === undefined) return;
   const goal = condition === 'completed' ? 'complete successfully' : 'be healthy';
-  report(`waiting for ${name} to ${goal}`);
-  const timeoutMs = condition === 'completed' ? completionTimeoutMs : getHealthTimeoutMs(settings);
+  onProgress?.(`waiting for ${name} to ${goal}`);
+  const timeoutMs = condition === 'completed' ? completionTimeoutMs : getHealthTimeoutMs(check);
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     const { State: state } = await container.inspect();
-    const progress = condition === 'completed' ? assessCompletion(state) : assessHealth(state);
+    const progress = assess[condition](state);
     if (progress === 'reached') return;
     if (progress !== 'pending' || performance.now() > deadlineMs) {
       const found =
         progress === 'pending' ? `did not within ${timeoutMs / 1000} s` : progress.failure;
+      // A worker often shares the image of a server, and can never pass the check of that image.
+      if (condition === 'available' && settings?.healthCheck === undefined && state.Running) {
+        onWarning?.(
+          `the service ${name} does not pass the health check of its image, so dtest goes on; to skip this wait, give it \`healthcheck: { disable: true }\``,
+        );
+        return;
+      }
       const output = await container.logs({ stdout: true, stderr: true, follow: false });
       const log = summarizeLog(demultiplex(output));
       const message = `Expected ${name} to ${goal}, but it ${found}; its log:\n${log}`;
@@ -128,15 +139,29 @@ async function waitForCondition(
   }
 }
 
-/** Leaves Docker the time to declare the container unhealthy. */
-function getHealthTimeoutMs(settings: Container | undefined): number {
-  if (settings?.healthCheck === undefined) return minHealthTimeoutMs;
-  const { startPeriodMs, intervalMs, retries } = settings.healthCheck;
-  return minHealthTimeoutMs + startPeriodMs + intervalMs * retries;
+/** Returns the check that Docker runs, which combines the file's and the image's. */
+export async function findHealthCheck(
+  container: Docker.Container,
+): Promise<Docker.HealthConfig | undefined> {
+  const { Healthcheck: check } = (await container.inspect()).Config;
+  const [kind = 'NONE'] = check?.Test ?? [];
+  return kind === 'NONE' ? undefined : check;
+}
+
+/** Leaves Docker the time to declare the container unhealthy. It omits the values that are its defaults. */
+function getHealthTimeoutMs(check: Docker.HealthConfig = {}): number {
+  const { StartPeriod: startNs = 0, Interval: intervalNs = 30e9, Retries: retries = 3 } = check;
+  return minHealthTimeoutMs + (startNs + intervalNs * retries) / 1e6;
 }
 
 type State = Docker.ContainerInspectInfo['State'];
 type Progress = 'reached' | 'pending' | { readonly failure: string };
+
+const assess = {
+  completed: assessCompletion,
+  healthy: assessHealth,
+  available: (state: State) => (state.Running ? assessHealth(state) : assessCompletion(state)),
+};
 
 function assessCompletion(state: State): Progress {
   if (state.Running) return 'pending';

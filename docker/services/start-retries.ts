@@ -5,11 +5,9 @@ import type { Container } from '../../core/system/container.ts';
 import type Docker from 'dockerode';
 import type { Member } from './start-order.ts';
 
-export function toRestartPolicy(
-  settings: Container | undefined,
-): Docker.HostRestartPolicy | undefined {
-  if (settings?.restartsOnFailure !== true) return undefined;
-  return { Name: 'on-failure', MaximumRetryCount: settings.maxRestarts ?? 0 };
+export function toRestartPolicy({ restart }: Container): Docker.HostRestartPolicy | undefined {
+  if (restart?.policy !== 'on-failure') return restart && { Name: restart.policy };
+  return { Name: restart.policy, MaximumRetryCount: restart.maxRetries };
 }
 
 /** Must be called before the nodes start. Resolves with the function that ends the restarts. */
@@ -19,10 +17,11 @@ export async function allowStartRetries(
 ): Promise<() => Promise<void>> {
   const retrying: Docker.Container[] = [];
   for (const { name, settings, container } of nodes) {
-    const policy = toRestartPolicy(settings);
+    const policy = settings && toRestartPolicy(settings);
     if (policy === undefined) continue;
     try {
-      await container.update({ RestartPolicy: policy });
+      // A node that completes is a job, which a restart would hide.
+      await container.update({ RestartPolicy: { ...policy, Name: 'on-failure' } });
       retrying.push(container);
     } catch (error) {
       // Podman before 5.1 cannot change a policy, and so could not end it either.

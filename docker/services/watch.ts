@@ -45,6 +45,7 @@ export async function watchServices(
     return {
       name: companion.name,
       isOptional: isOptional(companion, members),
+      isPermanent: (companion.settings?.restart?.policy ?? 'on-failure') !== 'on-failure',
       async listExits() {
         const { State: state } = await companion.container.inspect();
         if (!events.readable)

@@ -80,7 +80,7 @@ for (const each of cases) {
     const message = `${results.reason} (${path})`;
     expect(results.valid, message).toBe(each.valid);
     expect(results.reason, message).toMatch(each.reason);
-    const effective = results.faults.flatMap(({ fault, effective = 0 }) =>
+    const effective = results.faults.flatMap(({ fault, effective }) =>
       effective > 0 ? fault : [],
     );
     const wanted = plan.nodes === 1 || each.shape === 'standby' ? ['kill'] : ['kill', 'partition'];

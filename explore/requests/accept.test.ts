@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Difference, covers, findAccepting, formatDifferences } from './accept.ts';
 
@@ -23,7 +23,7 @@ it('an entry for a table does not accept two winners with serial rows', () => {
   expect(findAccepting(['[a, b] ledger'], [], [winners])).toEqual([]);
 });
 
-it('an entry covers differences exactly if some assignment of its items fits them', () => {
+it('an entry covers differences exactly if some assignment of its items fits them', async () => {
   const fits = (items: readonly Difference[], [first, ...rest]: readonly Difference[]): boolean =>
     first === undefined ||
     items.some(
@@ -34,7 +34,7 @@ it('an entry covers differences exactly if some assignment of its items fits the
     fc.subarray(['a=x', 'b=y', 'c=1']).map((details) => extra(...details)),
     { minLength: 1, maxLength: 5 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(list, list, (items, differences) => {
       expect(covers(`[a] ${formatDifferences(items)}`, differences)).toBe(fits(items, differences));
     }),

@@ -1,6 +1,6 @@
 // Names the differences of a finding, and matches them with the entries of `accept`.
 import { splitRequests } from '../cases.ts';
-import { replaceGenerated } from '../placeholders.ts';
+import { replaceGenerated } from '../../core/secrets/generated.ts';
 import type { Effect } from './effects.ts';
 
 /** One way in which an outcome differs, such as `extra ledger (kind=sale)`. */

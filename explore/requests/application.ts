@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import type { Statement } from '../../core/system/statement.ts';
-import type { Failure, Problem } from '../../reports/exploration/exploration.ts';
+import type { Failure, Problem } from '../../core/run/exploration.ts';
 import { withoutFaults } from '../cases.ts';
 import { awaitJobs, isAssertion, runOnNode, runUnscheduled } from '../context.ts';
 import type { Placeholders } from '../placeholders.ts';

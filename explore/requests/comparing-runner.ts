@@ -1,10 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type {
-  Failure,
-  Problem,
-  RequestFinding,
-  Step,
-} from '../../reports/exploration/exploration.ts';
+import type { Failure, Problem, RequestFinding, Step } from '../../core/run/exploration.ts';
 import { type Case, formatPin, inOrder, prefixRequests } from '../cases.ts';
 import { closeCommitGate } from '../commit-gate.ts';
 import type { CaseOptions, CaseRun } from '../run-case.ts';

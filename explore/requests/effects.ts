@@ -5,7 +5,7 @@ import { tryParseExactJson } from '../../core/exact-json.ts';
 import { isPlainObject, mask, maskExternalText } from '../../core/secrets/mask.ts';
 import { isSecretName } from '../../core/secrets/positions.ts';
 import { shorten } from '../../core/visible-text.ts';
-import { replaceGenerated } from '../placeholders.ts';
+import { replaceGenerated } from '../../core/secrets/generated.ts';
 import type { Row, Table } from '../snapshot/dialect.ts';
 import type { RowChange } from '../snapshot/sql.ts';
 import { Noise, type Sample, generated, isCurrentTime, isRenewed, parseTime } from './noise.ts';

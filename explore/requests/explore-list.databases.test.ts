@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { expectFits } from '../../cli/shared/ci/testing/schemas.ts';
-import type { Exploration, ScenarioResult } from '../../reports/exploration/exploration.ts';
+import type { Exploration, ScenarioResult } from '../../core/run/exploration.ts';
 import { defineSystem } from '../../systems/custom/definition.ts';
 import { openDatabase } from '../../systems/databases/database-client.ts';
 import { mysql, postgres } from '../../systems/databases/roles.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ScenarioResult } from '../../reports/exploration/exploration.ts';
+import type { ScenarioResult } from '../../core/run/exploration.ts';
 import { type RoleDefinition, defineSystem } from '../../systems/custom/definition.ts';
 import { openDatabase } from '../../systems/databases/database-client.ts';
 import { postgres, redis } from '../../systems/databases/roles.ts';

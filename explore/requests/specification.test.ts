@@ -69,6 +69,33 @@ describe('with requests that add 1 and 10,', () => {
   });
 });
 
+it.each([
+  ['/thanks', '9', 'a violation'],
+  ['/again', '9', 'a doubt'],
+  ['/again', '10', 'a violation'],
+])(
+  'a race of two orders in which one redirects to %s and that leaves %s units is %s',
+  (location, units, verdict) => {
+    const order = (left: string, ...locations: string[]): Outcome => ({
+      responses: locations.map((each) => ({
+        request: 'order',
+        isRefused: false,
+        status: '303',
+        location: each,
+        body: null,
+      })),
+      changes: left === '10' ? [] : [update({ units: '10' }, { units: left })],
+      atMs: Date.now(),
+    });
+    const specification = new Specification(
+      [order('9', '/thanks'), order('8', '/thanks', '/thanks')],
+      [],
+    );
+    const { kind, doubt } = specification.judgeRace(order(units, '/thanks', location)) ?? {};
+    expect([kind, doubt === undefined ? 'a violation' : 'a doubt']).toEqual(['race', verdict]);
+  },
+);
+
 const now = () => new Date().toISOString();
 const inDays = (days: number, plusMs = 0) =>
   new Date(Date.now() + days * 86_400_000 + plusMs).toISOString();

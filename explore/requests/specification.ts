@@ -1,7 +1,7 @@
 // Judges what requests left behind by what their serial runs leave, as in Line-Up (Burckhardt et al. 2010).
 // cspell:ignore Burckhardt
 import { subtract } from '../../core/collections/arrays.ts';
-import type { RequestFinding } from '../../reports/exploration/exploration.ts';
+import type { RequestFinding } from '../../core/run/exploration.ts';
 import { type Difference, listDifferences } from './accept.ts';
 import {
   type Change,
@@ -114,8 +114,40 @@ export class Specification {
     return undefined;
   }
 
-  /** As in a database, a request that was refused may be left out of the order. */
+  /** A redirect that no serial run has may report a refusal, so a violation must hold in both readings. */
   judgeRace(outcome: Outcome): Deviation | undefined {
+    const deviation = this.#judgeRace(outcome);
+    const redirects = outcome.responses.filter(
+      (each) =>
+        each.location !== undefined &&
+        !each.isRefused &&
+        each.isDeclared !== true &&
+        this.#isNew(each),
+    );
+    const [redirect] = redirects;
+    if (deviation?.kind !== 'race' || redirect === undefined) return deviation;
+    const responses = outcome.responses.map((each) =>
+      redirects.includes(each) ? { ...each, isRefused: true } : each,
+    );
+    const ifRefused = this.#judgeRace({ ...outcome, responses });
+    if (ifRefused?.kind === 'race' && ifRefused.doubt === undefined) return deviation;
+    return {
+      ...deviation,
+      doubt: `No serial run answers ${redirect.request} with ${formatStatus(redirect)}, so dtest cannot tell whether that is a refusal. Let the request return \`ok\` with its response.`,
+    };
+  }
+
+  /** Whether no serial run has this status and redirect for the request. */
+  #isNew(own: Response): boolean {
+    return !this.#runs.some(({ responses }) =>
+      responses.some(
+        (each) => each.request === own.request && formatStatus(each) === formatStatus(own),
+      ),
+    );
+  }
+
+  /** As in a database, a request that was refused may be left out of the order. */
+  #judgeRace(outcome: Outcome): Deviation | undefined {
     const candidates = this.#select(listServed(outcome), getOrder(outcome));
     const alike = candidates.filter((serial) => this.#hasSameWinners(outcome, serial));
     if (alike.length > 0 && getDistance(this.#findNearest(outcome, alike)) === 0)
@@ -185,15 +217,7 @@ export class Specification {
 
   /** A refused request may write by design, as to an audit log or a meter. That explains no change that is lost. */
   #doubtRefusal({ responses }: Outcome, { extra, missing }: Mismatch): string | undefined {
-    const known = this.#runs.flatMap((run) => run.responses);
-    const refusal = responses
-      .filter(isDeclined)
-      .find(
-        (own) =>
-          !known.some(
-            (each) => each.request === own.request && formatStatus(each) === formatStatus(own),
-          ),
-      );
+    const refusal = responses.find((each) => isDeclined(each) && this.#isNew(each));
     const isOverwritten = ({ subject }: Effect): boolean =>
       extra.some((each) => each.subject === subject);
     if (refusal === undefined || !missing.every(isOverwritten)) return undefined;

@@ -9,7 +9,7 @@ import type {
   Failure,
   Problem,
   ScenarioResult,
-} from '../../reports/exploration/exploration.ts';
+} from '../../core/run/exploration.ts';
 import { countCases, formatCoverage } from '../../reports/exploration/steps.ts';
 import { plural } from '../../reports/format.ts';
 import { type Case, prefixRequests, splitRequests } from '../cases.ts';

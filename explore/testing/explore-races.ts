@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expectFits } from '../../cli/shared/ci/testing/schemas.ts';
-import type { ScenarioResult } from '../../reports/exploration/exploration.ts';
+import type { ScenarioResult } from '../../core/run/exploration.ts';
 import type { DefinedSystem } from '../../systems/custom/definition.ts';
 import { exploreScenarios } from '../explore.ts';
 import type { RequestList, Scenario } from '../scenario.ts';

@@ -1,5 +1,6 @@
 import type { CheckerOptions } from '../../checkers/index.ts';
 import type { TextOption } from '../../core/options/option.ts';
+import { UsageError } from '../../core/failure.ts';
 
 /** A flag of `dtest check` that configures some checkers. */
 interface CheckerOption {
@@ -13,54 +14,31 @@ interface CheckerOption {
   readonly valueName?: string;
   /** The allowed values. Default: any string. */
   readonly values?: readonly string[];
-  readonly valueAliases?: Readonly<Record<string, string>>;
   /** The values that allow more histories, which an invalid verdict may suggest. */
   readonly weaker?: readonly string[];
   /** How the flag's value is parsed. Default: it remains a string. */
   readonly means?: 'json' | 'integer' | 'duration' | 'true or false' | 'list';
 }
 
-/** Checkers and saved results use the older name of `forbid`, which schema 1 fixes. */
-export const storedForbid = 'convict';
-
 /** The values of an option that decides whether an anomaly is a violation. */
 export const forbidOrAllow = {
   values: ['forbid', 'allow'],
-  valueAliases: { convict: 'forbid' },
 } as const;
 
-type WithForbid<Value> = Value extends typeof storedForbid ? Value | 'forbid' : Value;
-
 /** The checker options as a caller of `check` or `shrink` passes them. */
-export type CheckerOptionsInput = {
-  readonly [
-    Name in keyof CheckerOptions as Exclude<Name, 'model' | 'logs' | 'lacksRealTime'>
-  ]: WithForbid<CheckerOptions[Name]>;
-};
-
-/**
- * Converts the value `forbid` of a forbid-or-allow option to the value that checkers expect.
- * Returns any other value unchanged.
- */
-export function toStoredValue<Value>(option: string, value: Value): Value | typeof storedForbid {
-  const isRule = Object.values(checkerOptions).some(
-    (each) => each.option === option && each.values === forbidOrAllow.values,
-  );
-  return isRule && value === 'forbid' ? storedForbid : value;
-}
+export type CheckerOptionsInput = Omit<CheckerOptions, 'model' | 'logs' | 'lacksRealTime'>;
 
 /** Describes a checker flag as an option of a command. The help text names the checkers that use it. */
 export function describeCheckerFlag(flag: string): Omit<TextOption, 'default' | 'accepts'> {
   const option = checkerOptions[flag];
   if (option === undefined) throw new Error(`expected a checker flag, got --${flag}`);
-  const { description, checkers, valueName, values, valueAliases } = option;
+  const { description, checkers, valueName, values } = option;
   return {
     kind: 'text',
     group: 'Checker',
     description: `${description} Checkers: ${checkers.join(', ')}.`,
     ...(valueName !== undefined && { valueName }),
     ...(values && { values }),
-    ...(valueAliases && { valueAliases }),
   };
 }
 
@@ -238,19 +216,22 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
   },
 };
 
-/** Splits a caller's options into checker options and all others. */
+/** Splits a caller's options into checker options and all others. Throws `UsageError` for a value that is not allowed. */
 export function splitCheckerOptions(options: Readonly<Record<string, unknown>>): {
   readonly ofCheckers: CheckerOptions;
   readonly given: Readonly<Record<string, unknown>>;
 } {
+  for (const { option, values, means } of Object.values(checkerOptions)) {
+    const value = options[option];
+    // A checker might take an unknown word for its weaker guarantee.
+    if (values === undefined || means !== undefined || typeof value !== 'string') continue;
+    if (!values.includes(value))
+      throw new UsageError(`expected a value of ${option} (${values.join(', ')}), got "${value}"`);
+  }
   const known = new Set(Object.values(checkerOptions).map(({ option }) => option));
   const entries = Object.entries(options).filter(([, value]) => value !== undefined);
   return {
-    ofCheckers: Object.fromEntries(
-      entries
-        .filter(([name]) => known.has(name))
-        .map(([name, value]) => [name, toStoredValue(name, value)]),
-    ),
+    ofCheckers: Object.fromEntries(entries.filter(([name]) => known.has(name))),
     given: Object.fromEntries(entries.filter(([name]) => !known.has(name))),
   };
 }

@@ -9,6 +9,8 @@ import type { Checker } from '../../core/verdict/checker.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { lookUp } from '../../core/collections/lookup.ts';
 import { checkerOptions, modelledCheckers } from './checker-options.ts';
+import { dtestJsonl } from '../formats/dtest-jsonl.ts';
+import { type WorkloadChecker, checkAsEach } from './workload-checkers.ts';
 
 /**
  * The checkers, model and options that the user selected. The rest is inferred from the history.
@@ -49,7 +51,7 @@ export function chooseChecker(
   about: HistoryInfo,
 ): ChosenChecker {
   if (flags.savedRun !== undefined) return flags.savedRun;
-  const { names, model, guessed } = resolveNames(flags, events, about);
+  const { names, model, guessed, ofWorkloads } = resolveNames(flags, events, about);
   const notes: string[] = [];
   const options = {
     ...about.more,
@@ -58,7 +60,17 @@ export function chooseChecker(
     ...(model === null ? {} : { model: flags.model ?? model }),
   };
   if (model === null && flags.model !== undefined) notes.push(`--model ${describeNoEffect(names)}`);
-  return { checker: createAll(names, options), names, model, guessed, notes };
+  const checker = ofWorkloads ? createEach(ofWorkloads, options) : createAll(names, options);
+  return { checker, names, model, guessed, notes };
+}
+
+function createEach(candidates: readonly WorkloadChecker[], options: CheckerOptions): Checker {
+  const made = candidates.map((each) => ({
+    ...each,
+    checker: create(each.name, { ...each.options, ...options }),
+  }));
+  const [only, ...others] = made;
+  return only === undefined || others.length > 0 ? checkAsEach(made) : only.checker;
 }
 
 function createAll(names: readonly string[], options: CheckerOptions): Checker {
@@ -76,7 +88,9 @@ function create(name: string, options: CheckerOptions): Checker {
   }
 }
 
-type Names = Pick<ChosenChecker, 'names' | 'model' | 'guessed'>;
+type Names = Pick<ChosenChecker, 'names' | 'model' | 'guessed'> & {
+  readonly ofWorkloads?: readonly WorkloadChecker[];
+};
 
 function resolveNames(flags: CheckerSelection, events: GuessBasis, about: HistoryInfo): Names {
   const named = flags.model?.name;
@@ -95,7 +109,12 @@ function resolveNames(flags: CheckerSelection, events: GuessBasis, about: Histor
     return { names: [isWeak ? 'isolation' : 'rw-register'], model: null, guessed: true };
   }
   const guess = requireGuess(guessChecker(events), about.name);
-  return { names: [guess.checker], model: guess.model, guessed: true };
+  if (guess.ofWorkloads === undefined)
+    return { names: [guess.checker], model: guess.model, guessed: true };
+  // Other tools have only the first of them: in Jepsen, `generate` asks for a unique ID.
+  const isOwn = about.format === dtestJsonl.name;
+  const ofWorkloads = isOwn ? guess.ofWorkloads : guess.ofWorkloads.slice(0, 1);
+  return { names: ofWorkloads.map(({ name }) => name), model: null, guessed: true, ofWorkloads };
 }
 
 function lacksRealTime({ format }: HistoryInfo): boolean {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { checkOne } from '../../api/testing/check-text.ts';
 import { check } from '../../api/check/check.ts';
@@ -142,7 +142,7 @@ const turns = fc.array(
 it('agrees with trying the only unwritten value as the initial one', async () => {
   const reached = { valid: 0, invalid: 0 };
   await fc.assert(
-    fc.asyncProperty(turns, async (all) => {
+    fc.property(turns, async (all) => {
       const rows = historyOf(all);
       const events = eventsOf(rows);
       const ofEach: string[] = [];

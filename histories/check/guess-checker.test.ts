@@ -31,7 +31,7 @@ describe('guessChecker', () => {
     ['0 invoke txn [["w","y",1]] \n 1 invoke txn [["w","y",1]]', 'linearizable', 'multi-register'],
     ['0 invoke read [["r",0,null]] \n 0 ok read [["r",0,1]]', 'long-fork', null],
   ])('infers from %j: %s %s', (text, checker, model) => {
-    expect(guessChecker(brief(text))).toEqual({ kind: 'known', checker, model });
+    expect(guessChecker(brief(text))).toMatchObject({ kind: 'known', checker, model });
   });
 
   it('returns unknown if no checker applies', () => {

@@ -8,10 +8,17 @@ import type { Json } from '../../core/json.ts';
 import { kafkaOperations } from '../../checkers/kafka/transactions.ts';
 import { valueKey } from '../../checkers/models/value.ts';
 import { type MicroOperation, isMicroOperation } from '../events/transactions.ts';
+import { type WorkloadChecker, listWorkloadCheckers } from './workload-checkers.ts';
 
 /** An inferred checker with its model if it needs one, or the reason why none applies. */
 export type CheckerGuess =
-  | { readonly kind: 'known'; readonly checker: string; readonly model: string | null }
+  | {
+      readonly kind: 'known';
+      readonly checker: string;
+      readonly model: string | null;
+      /** Present if workloads have these operations: their checkers, of which `checker` is the first. */
+      readonly ofWorkloads?: readonly WorkloadChecker[];
+    }
   | { readonly kind: 'unknown'; readonly reason: string };
 
 /**
@@ -27,6 +34,7 @@ export function guessChecker(events: GuessBasis): CheckerGuess {
     bySpecialReads(traits) ??
     byCheckers(traits) ??
     byModels(traits) ??
+    byWorkloads(traits) ??
     noGuess(`no checker supports all of these operations: ${[...traits.names].sort().join(', ')}`)
   );
 }
@@ -240,11 +248,8 @@ function bySpecialReads({ names, reads, hasListsWritten }: Traits): CheckerGuess
   return null;
 }
 
-/** The operations that each checker allows. The first one is required. */
-const checkerRules: readonly (readonly [readonly string[], string])[] = [
-  [['generate'], 'unique-ids'],
-  [['watch', 'change', 'delete-watched'], 'watch'],
-  [['echo'], 'echo'],
+/** The operations of Jepsen's tests that dtest's workloads name differently. The first one is required. */
+const jepsenRules: readonly (readonly [readonly string[], string])[] = [
   [['broadcast', 'read'], 'set-full'],
   [['transfer', 'read'], 'bank'],
   [['drain', 'enqueue', 'dequeue'], 'total-queue'],
@@ -255,7 +260,7 @@ function byCheckers({ names, reads, hasUniqueWrites, hasFinalReads }: Traits): C
   if (isCounter && hasFinalReads && names.has('add')) return known('counter-bounds');
   // Distinct elements without reads suggest a set rather than a counter.
   if (names.size === 1 && names.has('add') && hasUniqueWrites) return known('set-full');
-  for (const [operations, name] of checkerRules) {
+  for (const [operations, name] of jepsenRules) {
     const isOnly = [...names].every((each) => operations.includes(each));
     if (isOnly && names.has(operations[0] ?? '')) return known(name);
   }
@@ -309,6 +314,14 @@ function byModels(traits: Traits): CheckerGuess | null {
     return linearizableAs(typeof model === 'string' ? model : model(traits));
   }
   return null;
+}
+
+function byWorkloads({ names }: Traits): CheckerGuess | null {
+  const ofWorkloads = listWorkloadCheckers(names);
+  const [first] = ofWorkloads;
+  return first === undefined
+    ? null
+    : { kind: 'known', checker: first.name, model: null, ofWorkloads };
 }
 
 function known(checker: string): CheckerGuess {

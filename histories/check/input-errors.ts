@@ -1,6 +1,6 @@
+import { NotText } from '../../core/host/text-file.ts';
 import { BadInput } from '../bad-input.ts';
 import { NotKeyed } from '../events/keyed.ts';
-import { NotText } from '../../results/lines.ts';
 import { UsageError } from '../../core/failure.ts';
 
 /** The errors that are caused by a file or an option, not by dtest. */

@@ -13,7 +13,9 @@ export function rejectUnrecognized(
   const problems = new Map(unrecognized.map((each) => [describeUnrecognized(each), each]));
   const [summary, ...others] = problems.keys();
   if (summary === undefined) return null;
-  const details = { unrecognized: [...problems.values()].map((each) => publishProblem(each, [])) };
+  const details = {
+    unrecognized: [...problems.values()].map((each) => ({ ...publishProblem(each, []) })),
+  };
   return {
     chosen: null,
     verdict: { checker: 'input', valid: 'unknown', summary, details },
@@ -34,8 +36,20 @@ export function describeContained({ unrecognized }: ReadDiagnostics): readonly s
   );
 }
 
-/** A problem as `--json` shows it. `options` are the advised flags. */
-export function publishProblem({ field, line, problem }: Unrecognized, options: readonly string[]) {
+/** A problem as `--json` shows it. */
+export interface PublishedProblem {
+  readonly field: string;
+  /** The first line that shows the problem. */
+  readonly line?: number;
+  readonly problem: string;
+  /** Alternative flags, each of which resolves the problem. */
+  readonly options: readonly string[];
+}
+
+export function publishProblem(
+  { field, line, problem }: Unrecognized,
+  options: readonly string[],
+): PublishedProblem {
   return { field, ...(line === undefined ? {} : { line }), problem, options };
 }
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
 import { historyOf, operationsOf } from '../../core/history/history.ts';
@@ -48,34 +48,42 @@ const manners = fc.record({
 });
 
 describe('a file of whole operations', () => {
-  it('reads as the original events, in any record order', () => {
-    fc.assert(
-      fc.property(histories, manners, fc.infiniteStream(fc.nat()), (events, manner, draws) => {
-        const { input, output, names, never, startNs } = manner;
-        const time = (event: OpEvent): string => String(startNs + BigInt(event.timeNs));
-        const operations = operationsOf(historyOf(events)).map(({ invoke, complete }): Written => {
-          const how = complete?.phase;
-          const text = complete === undefined ? null : output(how === 'ok' ? complete.value : null);
-          const ended = complete === undefined ? never : time(complete);
-          const all = [invoke.process, input(invoke), text, time(invoke), ended];
-          const named = Object.fromEntries(names.map((name, at) => [name, all[at]]));
-          return how === undefined || how === 'ok' ? named : { ...named, status: how };
-        });
-        const shuffled = operations
-          .map((operation) => ({ operation, place: draws.next().value as number }))
-          .sort((one, other) => one.place - other.place)
-          .map(({ operation }) => operation);
-        fc.pre(operations.length > 0);
-        const essence = (all: readonly HistoryEvent[]): unknown[] =>
-          all.map((event) => [
-            event.process,
-            event.phase,
-            'op' in event && event.op,
-            'key' in event && event.key,
-            event.phase === 'ok' && event.value,
-          ]);
-        expect(essence(read(JSON.stringify(shuffled)))).toEqual(essence(events));
-      }),
+  it('reads as the original events, in any record order', async () => {
+    await fc.assert(
+      fc.property(
+        histories,
+        manners,
+        fc.iterator(fc.nat(), { minLength: Infinity }),
+        (events, manner, draws) => {
+          const { input, output, names, never, startNs } = manner;
+          const time = (event: OpEvent): string => String(startNs + BigInt(event.timeNs));
+          const operations = operationsOf(historyOf(events)).map(
+            ({ invoke, complete }): Written => {
+              const how = complete?.phase;
+              const text =
+                complete === undefined ? null : output(how === 'ok' ? complete.value : null);
+              const ended = complete === undefined ? never : time(complete);
+              const all = [invoke.process, input(invoke), text, time(invoke), ended];
+              const named = Object.fromEntries(names.map((name, at) => [name, all[at]]));
+              return how === undefined || how === 'ok' ? named : { ...named, status: how };
+            },
+          );
+          const shuffled = operations
+            .map((operation) => ({ operation, place: draws.next().value as number }))
+            .sort((one, other) => one.place - other.place)
+            .map(({ operation }) => operation);
+          fc.pre(operations.length > 0);
+          const essence = (all: readonly HistoryEvent[]): unknown[] =>
+            all.map((event) => [
+              event.process,
+              event.phase,
+              'op' in event && event.op,
+              'key' in event && event.key,
+              event.phase === 'ok' && event.value,
+            ]);
+          expect(essence(read(JSON.stringify(shuffled)))).toEqual(essence(events));
+        },
+      ),
       { numRuns: 500 },
     );
   });

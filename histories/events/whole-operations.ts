@@ -86,7 +86,7 @@ function addOperation(operations: OperationTable, record: HistoryRecord, pass: F
   }
   const { startNs, endNs: returnNs } = readInterval(record, pass);
   // An operation that failed had no effect, even if its end was not recorded.
-  const endNs = returnNs ?? (decoder.outcomes.hasFailed(fields) ? startNs : undefined);
+  const endNs = returnNs ?? (decoder.outcomeFields.hasFailed(fields) ? startNs : undefined);
   const decoded = decoder.decode(record, endNs === undefined ? 'pending' : 'whole');
   const node = get.node(fields);
   const nodeName = typeof node === 'string' ? node : undefined;

@@ -6,7 +6,7 @@ import { readJsonRecords } from './json-records.ts';
 import { createNativeAudit } from './native-audit.ts';
 import { createProcessOrder } from '../events/process-order.ts';
 
-/** dtest's native `history.jsonl`: one `HistoryEvent` per line. Unknown fields are preserved. */
+/** dtest's native `history.jsonl`: the record of its test, then one `HistoryEvent` per line. Unknown fields are preserved. */
 export const dtestJsonl: HistoryFormat = {
   name: 'dtest-jsonl',
   summary: "dtest's history.jsonl: one event per line with index, timeNs, process and phase",

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../core/history/event.ts';
 import { BadInput } from '../bad-input.ts';
@@ -156,8 +156,8 @@ describe.each<[string, string]>([
     expect(read(format, text)).toEqual(two);
   });
 
-  it('reads the same events for any chunk boundaries', () => {
-    fc.assert(
+  it('reads the same events for any chunk boundaries', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(text.length)), (cuts) => {
         const places = [0, ...cuts.sort((one, other) => one - other), text.length];
         const chunks = places.slice(1).map((to, at) => text.slice(places[at], to));

@@ -1,4 +1,5 @@
 import { type JsonObject, isObject } from '../../core/json.ts';
+import { testRecordPattern } from '../../results/test-record.ts';
 import { looksLikeTable } from './csv.ts';
 import { splitForms } from './forms.ts';
 import { parseJson } from '../json.ts';
@@ -35,6 +36,7 @@ const webPageReason =
   "expected a history, got a web page; Porcupine's visualization has only descriptions of the operations, so save the operations themselves as JSON";
 
 const signatures: readonly (readonly [string, RegExp])[] = [
+  ['dtest-jsonl', testRecordPattern],
   ['jepsen-text', /^:?[^\s:]+[\t ]+:(?:invoke|ok|fail|info)[\t ]/],
   ['jepsen-edn', /^(?:[[(]|;[^\n]*\n|\s)*(?:#[\w.]+\s*)?\{\s*:/],
   ['session-txt', /^[rw] \S+ \S+\s*(?:\n|$)/],

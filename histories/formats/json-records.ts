@@ -8,6 +8,8 @@ import { parseJson } from '../json.ts';
 import { LineSplitter } from './lines.ts';
 import { quote } from '../mapping/input-report.ts';
 import { type HistoryRecord, lazily } from '../record.ts';
+import { isTestRecord } from '../../results/test-record.ts';
+import { parseTestRecord } from './test-record.ts';
 import { ifSo } from '../mapping/ambiguity.ts';
 
 /**
@@ -47,6 +49,11 @@ const wrappers = ['history', 'ops', 'operations', 'events', 'entries', 'records'
 
 function unwrap(records: Batches<HistoryRecord>, options: ReadOptions): Batches<HistoryRecord> {
   const [first, second] = records.peek(2);
+  if (first !== undefined && isTestRecord(first.fields)) {
+    parseTestRecord(first.fields, first.where);
+    records.replaceNext([]);
+    return records;
+  }
   // If the next record has such a list too, each is a transaction or a part of the history.
   const isRepeated = wrappers.some((name) =>
     [first, second].every((record) => Array.isArray(record?.fields[name])),

@@ -19,6 +19,8 @@ const eventFields: Readonly<Record<keyof OpEvent, true>> = {
   value: true,
   reason: true,
   mayBeRefusal: true,
+  isUnparsed: true,
+  isFromLeader: true,
   error: true,
   node: true,
   raw: true,

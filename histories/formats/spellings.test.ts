@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
 import { anyHistory } from '../../checkers/testing/any-history.ts';
@@ -81,8 +81,8 @@ const startingAtOnce = (events: readonly OpEvent[]): OpEvent[] =>
   events.map((event) => ({ ...event, timeNs: event.timeNs - (events[0]?.timeNs ?? 0) }));
 
 describe('a history', () => {
-  it('reads the same under any naming convention', () => {
-    fc.assert(
+  it('reads the same under any naming convention', async () => {
+    await fc.assert(
       fc.property(histories, spellings, (events, spelling) => {
         const text = spelling.layout(events.map((event) => recordOf(event, spelling)));
         expect(essence(read(text, 'file', true))).toEqual(essence(startingAtOnce(events)));
@@ -101,8 +101,8 @@ describe('a history', () => {
     }
   };
 
-  it('reads the same if the logs of its clients are concatenated', () => {
-    fc.assert(
+  it('reads the same if the logs of its clients are concatenated', async () => {
+    await fc.assert(
       fc.property(histories, spellings, (events, spelling) => {
         const logs = [...Map.groupBy(events, ({ process }) => process).values()].reverse().flat();
         const text = spelling.layout(logs.map((event) => recordOf(event, spelling)));
@@ -115,9 +115,9 @@ describe('a history', () => {
     );
   });
 
-  it('reads the same when its numbered events are shuffled', () => {
-    fc.assert(
-      fc.property(histories, fc.infiniteStream(fc.nat()), (events, draws) => {
+  it('reads the same when its numbered events are shuffled', async () => {
+    await fc.assert(
+      fc.property(histories, fc.iterator(fc.nat(), { minLength: Infinity }), (events, draws) => {
         const shuffled = events
           .map((event) => ({ event, place: draws.next().value as number }))
           .sort((one, other) => one.place - other.place)

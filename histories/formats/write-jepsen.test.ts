@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
@@ -154,8 +154,8 @@ describe.each([
   ['jepsen-edn', ednLine],
   ['jsonl', jsonLine],
 ])('a history written as %s', (format, line) => {
-  it('reads as the same operations and faults', () => {
-    fc.assert(
+  it('reads as the same operations and faults', async () => {
+    await fc.assert(
       fc.property(history, (events) => {
         const written = events.map((event) => `${line(event)}\n`);
         for (const each of written) expect(each.trimEnd().includes('\n')).toBe(false);

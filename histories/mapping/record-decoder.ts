@@ -28,6 +28,7 @@ import {
   translateValue,
 } from './layout.ts';
 import { type Role, formatValue, roles } from './mapping.ts';
+import { OutcomeFields } from './outcome-fields.ts';
 import { type DecodedOutcome, OutcomeDecoder } from './outcome.ts';
 import { expandField } from './shorthand.ts';
 import { FileTotals, type RecordContext } from './file-totals.ts';
@@ -67,6 +68,7 @@ export type Invocation = Pick<DecodedRecord, 'op' | 'key' | 'input'>;
 /** Applies a layout to the records of one file, and audits whatever the layout does not cover. */
 export class RecordDecoder {
   readonly inputReport = new InputReport();
+  readonly outcomeFields: OutcomeFields;
   readonly outcomes: OutcomeDecoder;
   readonly get: Readonly<Record<Role, Getter>>;
   private readonly layout: Layout;
@@ -107,12 +109,13 @@ export class RecordDecoder {
       .filter((name) => name.endsWith(suffix) && options.hasCustomModel !== true)
       .map((name) => name.slice(0, -suffix.length))
       .filter((op) => updates.has(op));
-    this.outcomes = new OutcomeDecoder(layout, this.inputReport);
+    this.outcomeFields = new OutcomeFields(layout, this.inputReport);
+    this.outcomes = new OutcomeDecoder(layout, this.inputReport, this.outcomeFields);
     this.fieldAudit = new FieldAudit({
       dialect: layout.dialect,
       fields: Object.values(layout.fields).flat(),
       settled: [...listEventFields(layout), ...(layout.mapping.ignore ?? [])],
-      adopt: (name, value) => this.outcomes.adopt(name, value),
+      adopt: (name, value) => this.outcomeFields.adopt(name, value),
     });
     this.valueAudit =
       options.hasCustomModel === true
@@ -283,7 +286,7 @@ export class RecordDecoder {
     // The result false is a refusal, which is a part of the outcome.
     if (this.ignoredOutputs.length > 0 && this.ignoredOutputs.includes(op) && output !== false)
       return null;
-    const flag = isDelete && isZero(output) ? this.outcomes.findPresenceFlag() : undefined;
+    const flag = isDelete && isZero(output) ? this.outcomeFields.findPresenceFlag() : undefined;
     const isPresent = flag && readPath(fields, flag.segments);
     return typeof isPresent === 'boolean' ? Number(isPresent) : output;
   }

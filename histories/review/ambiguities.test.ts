@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isThorough } from '../../core/testing/tries.ts';
 import type { Json } from '../../core/json.ts';
@@ -154,20 +154,15 @@ describe('a history of push and pop', () => {
 
   it('is never invalid if it is a valid queue', async () => {
     const anyEmpty = fc.constantFrom(null, -1);
-    const property = fc.asyncProperty(
-      anySteps,
-      anyEmpty,
-      anyOptions,
-      async (steps, empty, call) => {
-        const { verdict } = await checkCustomRows(runSteps(steps, 'shift', empty), call);
-        expect(verdict.valid, verdict.summary).not.toBe('invalid');
-      },
-    );
+    const property = fc.property(anySteps, anyEmpty, anyOptions, async (steps, empty, call) => {
+      const { verdict } = await checkCustomRows(runSteps(steps, 'shift', empty), call);
+      expect(verdict.valid, verdict.summary).not.toBe('invalid');
+    });
     await fc.assert(property);
   });
 
   it('is valid if it is a valid stack', async () => {
-    const property = fc.asyncProperty(anySteps, anyOptions, async (steps, call) => {
+    const property = fc.property(anySteps, anyOptions, async (steps, call) => {
       const { verdict } = await checkCustomRows(runSteps(steps, 'pop', null), call);
       expect(verdict.valid, verdict.summary).toBe('valid');
     });
@@ -354,7 +349,7 @@ it('gives a history of a key-value store the verdict of the model kv', async () 
     fc.tuple(fc.constant('get'), fc.constant(null), fc.option(value)),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(row, { minLength: 2, maxLength: 4 }), async (rows) => {
+    fc.property(fc.array(row, { minLength: 2, maxLength: 4 }), async (rows) => {
       const { verdict } = await checkRows(rows, { model: 'kv' });
       expect((await checkRows(rows)).verdict.valid).toBe(verdict.valid);
     }),

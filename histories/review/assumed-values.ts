@@ -2,7 +2,7 @@ import type { CheckerOptions } from '../../checkers/index.ts';
 import { createModel } from '../../checkers/models/index.ts';
 import type { Json } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { checkerOptions, storedForbid } from '../check/checker-options.ts';
+import { checkerOptions } from '../check/checker-options.ts';
 import type { CheckerSelection, ChosenChecker } from '../check/choose-checker.ts';
 import type { OperationCounts } from '../check/witness.ts';
 
@@ -11,11 +11,11 @@ export type AssumedValues = Readonly<Record<string, string>>;
 
 /** The defaults that checkers do not report in their details, where they affect the verdict. */
 const defaults: CheckerOptions = {
-  negativeBalances: storedForbid,
+  negativeBalances: 'forbid',
   delivery: 'exactly-once',
   reentrant: false,
   growth: 'weak',
-  realTime: storedForbid,
+  realTime: 'forbid',
   order: 'matters',
 };
 
@@ -57,6 +57,5 @@ function describeInitialValue(chosen: ChosenChecker, selection: CheckerSelection
 
 function formatFlagValue(value: Json): string {
   if (Array.isArray(value)) return (value as readonly Json[]).map(formatFlagValue).join(' or ');
-  if (value === storedForbid) return 'forbid';
   return typeof value === 'string' ? value : JSON.stringify(value);
 }

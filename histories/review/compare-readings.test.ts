@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Ambiguity, ifSo } from '../mapping/ambiguity.ts';
 import { type Trial, compareReadings, maxReadings } from './compare-readings.ts';
@@ -29,7 +29,7 @@ it('finds any combination of plausible answers that overturns the verdict, and a
     kind: fc.constantFrom('dominant', 'independent', 'unlikely'),
     isNeeded: fc.boolean(),
   });
-  const property = fc.asyncProperty(fc.array(question, { maxLength: 5 }), async (questions) => {
+  const property = fc.property(fc.array(question, { maxLength: 5 }), async (questions) => {
     const needed = questions.filter(({ isNeeded }) => isNeeded);
     fc.pre(needed.length > 0);
     const result = await compare(

@@ -10,7 +10,7 @@ import { findAdvice } from './advice.ts';
 import { isInputError } from '../check/input-errors.ts';
 import { collectDiagnostics } from '../check/check-request.ts';
 import type { OpenedHistory } from '../check/opened-history.ts';
-import { publishProblem } from '../check/unrecognized.ts';
+import { type PublishedProblem, publishProblem } from '../check/unrecognized.ts';
 
 export type ExplainedEvent = Pick<OpEvent, 'process' | 'phase' | 'value'> &
   Pick<LooseEvent, 'op' | 'key' | 'timeNs' | 'error'>;
@@ -31,7 +31,7 @@ export interface ExplainedInput {
   /** The first events as the checkers receive them: ordered, renamed, and with keys split off. */
   readonly events: readonly ExplainedEvent[];
   readonly notes: readonly string[];
-  readonly unrecognized: readonly ReturnType<typeof publishProblem>[];
+  readonly unrecognized: readonly PublishedProblem[];
   /** Why reading stopped before the end of the file, or null. */
   readonly error: string | null;
 }

@@ -28,7 +28,7 @@ const stricterRules: readonly StricterRule[] = [
   },
   {
     applies: ({ verdict }) =>
-      hasFinding(verdict, 'set-full', 'stale') && verdict.details?.staleReads === 'convict',
+      hasFinding(verdict, 'set-full', 'stale') && verdict.details?.staleReads === 'forbid',
     note: 'a stale read of a set is a violation; --stale-reads allow accepts it',
   },
   {

@@ -1,7 +1,7 @@
 import { describe, expect, it, beforeAll } from 'vitest';
 import { compareBenches } from '../../benchmark/compare/compare-benches.ts';
 import type { Bench } from '../../core/run/bench.ts';
-import type { Comparison } from '../comparison/comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { revealHiddenCharacters } from '../../core/visible-text.ts';
 import { hostileValues } from '../testing/hostile.ts';
 import { sampleBench } from '../testing/sample-bench.ts';
@@ -238,7 +238,7 @@ it('the page names the cells that were valid without being linearizable', async 
   const weaker = { ...first!, verdict: { ...first!.verdict, isLinearizable: false as const } };
   const rounds = others.slice(0, 1);
   expect(await pageFor({ ...bench, rounds: [weaker, ...rounds] }, null)).toContain(
-    `1 of 2 rounds had stale or missing values, which a hash table allows: raft, 1 client, 3 nodes, no fault`,
+    `1 of 2 rounds had stale or missing values, which the system's guarantee allows: raft, 1 client, 3 nodes, no fault`,
   );
   expect(await pageFor({ ...bench, rounds }, null)).not.toContain('stale or missing values');
 });

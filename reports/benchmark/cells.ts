@@ -1,4 +1,3 @@
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import { countErrors } from '../../core/history/errors.ts';
 import type { Bench, BenchCell, BenchRound, Load } from '../../core/run/bench.ts';
 import { sameData } from '../../core/collections/same-data.ts';
@@ -131,7 +130,7 @@ export function groupCells(measured: readonly MeasuredCell[], varied?: Dimension
 function describeParameters(cell: BenchCell, varied?: Dimension): string {
   const { world, nodes, load, mix, keys, valueBytes, fault } = cell;
   return [
-    formatWorld(world),
+    world,
     ...(varied === 'nodes' ? [] : [plural(nodes, 'node')]),
     ...(varied === 'geography' || !cell.geography ? [] : [shorten(describeDistance(cell), 200)]),
     shorten(describeMix(mix), 24),

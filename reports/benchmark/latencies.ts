@@ -24,20 +24,18 @@ const highestUs = 3600e6;
 /** The part of a round, or of one of its regions, that has its latencies. */
 export type RoundLatencies = Pick<
   BenchRound,
-  'counts' | 'reasons' | 'latencies' | 'lateLatencies' | 'timeouts' | 'earlyTimeouts'
+  'latencies' | 'lateLatencies' | 'timeouts' | 'earlyTimeouts'
 >;
 
 export interface DecodeOptions {
   /** The kind of operation. Default: all kinds. */
   readonly kind?: string;
-  /** The timeout of an older round, which saved only their number. Default: its slowest success. */
-  readonly timeoutMs?: number | undefined;
 }
 
 /** Decodes and merges the histograms of rounds. Throws if one is malformed. */
 export function decodeLatencies(
   rounds: readonly RoundLatencies[],
-  { kind, timeoutMs }: DecodeOptions = {},
+  { kind }: DecodeOptions = {},
 ): Latencies {
   const decode = (byKind: RoundLatencies['timeouts'] = {}): Histogram[] =>
     Object.entries(byKind).flatMap(([name, text]) =>
@@ -49,10 +47,7 @@ export function decodeLatencies(
   let shortestTimeoutUs = Infinity;
   for (const round of rounds) {
     const successes = decode(round.latencies);
-    const timeouts =
-      (round.timeouts ?? round.earlyTimeouts) === undefined
-        ? estimateTimeouts(round, successes, timeoutMs)
-        : decode(round.timeouts);
+    const timeouts = decode(round.timeouts);
     for (const each of [...successes, ...decode(round.lateLatencies), ...timeouts]) all.add(each);
     early.push(...decode(round.earlyTimeouts));
     for (const each of timeouts)
@@ -79,22 +74,6 @@ function mergeHistograms(histograms: readonly Histogram[]): Histogram {
 
 function createHistogram(): Histogram {
   return build({ highestTrackableValue: highestUs, numberOfSignificantValueDigits: 3 });
-}
-
-/** An older round does not say which operations timed out, so each kind gets its share of them. */
-function estimateTimeouts(
-  { counts, reasons }: RoundLatencies,
-  successes: readonly Histogram[],
-  timeoutMs: number | undefined,
-): Histogram[] {
-  const share = successes.reduce((sum, each) => sum + each.totalCount, 0) / counts.ok;
-  const count = Math.ceil((reasons?.timeout ?? 0) * share);
-  if (!(count > 0)) return [];
-  const slowestUs = Math.max(...successes.map(({ maxValue }) => maxValue));
-  const histogram = createHistogram();
-  const valueUs = timeoutMs === undefined ? slowestUs : Math.round(1000 * timeoutMs);
-  histogram.recordValueWithCount(Math.min(highestUs, valueUs), count);
-  return [histogram];
 }
 
 /** Equals `histogram.mean`, whose iterator spends most of a comparison's time on empty buckets. */

@@ -78,13 +78,13 @@ export function describePublishedPorts({
   return "every request crossed Docker's port forwarder, which may be the bottleneck and hide a difference; use --world local, or run dtest in a container of that engine";
 }
 
-/** Returns a warning if hash table rounds were valid but not linearizable, otherwise `null`. */
+/** Returns a warning if rounds were valid but not linearizable, otherwise `null`. */
 function describeWeakConsistency(bench: Bench): string | null {
   const { rounds } = bench;
   const weaker = rounds.filter(({ verdict }) => verdict.isLinearizable === false);
   if (weaker.length === 0) return null;
   const cells = [...new Set(weaker.map(({ cell }) => describeCellById(bench, cell)))];
-  return `${weaker.length} of ${rounds.length} rounds had stale or missing values, which a hash table allows: ${cells.join('; ')}`;
+  return `${weaker.length} of ${rounds.length} rounds had stale or missing values, which the system's guarantee allows: ${cells.join('; ')}`;
 }
 
 /** Returns a warning if a system was measured with integers instead of strings, otherwise `null`. */

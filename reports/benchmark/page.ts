@@ -1,6 +1,6 @@
 import type { Bench } from '../../core/run/bench.ts';
 import { mergeValidity } from '../../core/verdict/verdict.ts';
-import type { Comparison, MetricOutcome } from '../comparison/comparison.ts';
+import type { Comparison, MetricOutcome } from '../../core/run/comparison.ts';
 import { listComparisonHeadlines } from '../comparison/headlines.ts';
 import { renderChangeSection } from '../comparison/page.ts';
 import { comparisonStyle } from '../comparison/style.ts';

@@ -10,7 +10,7 @@ import {
 } from '../page/elements.ts';
 import { summarizeExperiment } from '../explanation/lead.ts';
 import { type Cell, type Table, renderHtmlTable } from '../table.ts';
-import { type BugSummary, isFailing } from './bug-summary.ts';
+import { type BugSummary, isFailing } from '../../core/run/bug-summary.ts';
 import { describeCount, labelBug, listBugCommands, listBugFacts, statusLabels } from './bugs.ts';
 import { type GroupContext, savedLink } from './sections.ts';
 

@@ -1,4 +1,5 @@
 // The wording of a campaign's bugs, which all of its outputs share.
+import { coversEveryWrongResult } from '../../diagnosis/bugs/matching.ts';
 import { type FaultClass, faultClassLabels } from '../../core/faults/fault-class.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
@@ -15,8 +16,8 @@ import {
   type UnappliedFile,
   isFailing,
   isPassed,
-} from './bug-summary.ts';
-import type { CampaignSummary } from './campaign-summary.ts';
+} from '../../core/run/bug-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 
 export const statusLabels: Readonly<Record<BugStatus, string>> = {
   new: 'new',
@@ -66,7 +67,6 @@ export function listBugFacts(bug: BugSummary): (readonly [label: string, text: s
     ['covers', file && describeCoverage({ ...bug, needs: bug.faultClasses })],
     ['avoided', describeAvoidance(bug)],
     ['rate', describeRate(bug)],
-    ['warning', warnOfHiding(bug)],
     ['test', describeRegression(bug)],
     ['note', note],
     ['file', file],
@@ -116,7 +116,7 @@ function labelClasses(classes: readonly FaultClass[]): string {
 
 /** Returns the part of a campaign's headline about remembered bugs. `uncertainRuns` were put down to an approximate one. */
 export function describeRememberedBugs(
-  { bugs = [], unappliedFiles = [] }: Pick<CampaignSummary, 'bugs' | 'unappliedFiles'>,
+  { bugs, unappliedFiles = [] }: Pick<CampaignSummary, 'bugs' | 'unappliedFiles'>,
   uncertainRuns: number,
 ): string {
   const gone = bugs.filter(({ status }) => status === 'gone');
@@ -132,9 +132,6 @@ export function describeRememberedBugs(
     seen.length > 0 && `; also ${plural(seen.length, 'known bug')}`,
     uncertainRuns > 0 &&
       `; ${plural(uncertainRuns, 'failed run')} matched a known bug only by symptom, so another bug could be among them`,
-    uncertainRuns === 0 &&
-      bugs.some(failsMostRuns) &&
-      '; a known bug failed most runs, and may hide another in them',
     gone.length > 0 && `; ${plural(gone.length, 'known bug')} seemingly gone`,
     absent.length > 0 && `; ${plural(absent.length, 'fixed bug')} did not return`,
     ambiguous.length > 0 &&
@@ -171,16 +168,6 @@ function describeRate({ status, frequency, count: runs }: BugSummary): string | 
     : `${counts}; only ${count(failuresForRise)} or more would count as a rise`;
 }
 
-/** A run examines only its first violations, so the other runs must be enough to show another bug. */
-function failsMostRuns({ status, count: runs, of }: BugSummary): boolean {
-  return status === 'known' && 2 * runs > of;
-}
-
-function warnOfHiding(bug: BugSummary): string | undefined {
-  if (!failsMostRuns(bug)) return undefined;
-  return 'it fails most runs, and may hide other bugs in them; fix it soon, or add a combination without its faults';
-}
-
 function describeRegression(bug: BugSummary): string | undefined {
   const { status, regression, notTested = 'its plan belongs to another world or shard' } = bug;
   if (status !== 'fixed') return undefined;
@@ -206,10 +193,13 @@ export function listBugCommands(bug: BugSummary): (readonly [label: string, comm
   const reproduce = ['reproduce', example.command] as const;
   if (example.path === null) return [reproduce];
   const address = formatBugAddress(example.path, example.bugNumber);
+  const logLine = coversEveryWrongResult({ ...bug, needs: bug.faultClasses })
+    ? ' --log-line TEXT'
+    : '';
   const mayRemember = isFailing(bug) || bug.frequency === undefined;
   return [
     ['replay', `dtest replay ${address}`],
-    ...(mayRemember ? [['remember', `dtest remember ${address}`] as const] : []),
+    ...(mayRemember ? [['remember', `dtest remember ${address}${logLine}`] as const] : []),
     reproduce,
   ];
 }

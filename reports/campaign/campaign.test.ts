@@ -3,16 +3,20 @@ import { describe, expect, it } from 'vitest';
 import { hostileValues } from '../testing/hostile.ts';
 import { sampleCampaign } from '../testing/sample-campaign.ts';
 import { parseTags, unescaped } from '../testing/tags.ts';
-import type { CampaignSummary } from './campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { renderCampaignJunit } from './junit.ts';
 import { renderCampaignMarkdown } from './markdown.ts';
 import { renderCampaignPage } from './page.ts';
 import { formatCampaign } from './text.ts';
+import { createUnexplainedBug } from '../../diagnosis/bugs/run-bugs.ts';
+
+const bug = sampleCampaign.bugs[0]!;
 
 const quiet: CampaignSummary = {
   ...sampleCampaign,
   valid: 'valid',
   reason: 'no failure',
+  bugs: [],
   failures: [],
   unknowns: [],
   problems: [],
@@ -68,7 +72,8 @@ describe('the campaign page', () => {
       path: value,
       problems: [value],
       combinations: sampleCampaign.combinations.map((each) => ({ ...each, settings: value })),
-      failures: [{ ...group!, kind: value, examples }],
+      bugs: [{ ...bug, title: value, example: { ...bug.example!, ...examples[0] } }],
+      failures: [{ ...group!, outcome: 'crashed', kind: value, examples }],
     };
     const tags = (page: string): string[] => (page.match(/<[a-z]+/gu) ?? []).sort();
     const plain = JSON.parse(
@@ -88,6 +93,7 @@ it('the campaign page links to saved runs', async () => {
     renderCampaignPage(
       {
         ...sampleCampaign,
+        bugs: outcome === 'invalid' ? [{ ...bug, example: { ...bug.example!, path } }] : [],
         failures: [{ ...group!, outcome, examples: [{ ...example!, path }] }],
       },
       (each) => relative(sampleCampaign.path, each),
@@ -103,11 +109,11 @@ it('the campaign page links to saved runs', async () => {
 });
 
 describe('the other campaign reports', () => {
-  it('mark failed combinations as JUnit failures', () => {
+  it('mark failed combinations and new bugs as JUnit failures', () => {
     const xml = renderCampaignJunit(sampleCampaign);
     const names = parseTags(xml).map(({ name }) => name);
-    expect(names.filter((name) => name === 'testcase')).toHaveLength(2);
-    expect(names.filter((name) => name === 'failure')).toHaveLength(1);
+    expect(names.filter((name) => name === 'testcase')).toHaveLength(3);
+    expect(names.filter((name) => name === 'failure')).toHaveLength(2);
     expect(unescaped(xml)).toContain('dtest run register --seed 3');
     const properties = parseTags(xml).filter(({ name }) => name === 'property');
     expect(properties.map(({ attributes }) => attributes)).toEqual([
@@ -134,9 +140,11 @@ describe('the other campaign reports', () => {
 
   it('show the label of an invariant instead of its saved name', async () => {
     const [group] = sampleCampaign.failures;
+    const kind = 'invariants: never older';
     const summary = {
       ...sampleCampaign,
-      failures: [{ ...group!, kind: 'invariants: never older' }],
+      bugs: [{ ...bug, ...createUnexplainedBug(kind) }],
+      failures: [{ ...group!, kind }],
     };
     for (const render of [
       formatCampaign,
@@ -157,12 +165,9 @@ describe('the other campaign reports', () => {
     expect(formatCampaign(sampleCampaign)).not.toContain('--resume');
   });
 
-  it('keeps every group of failures in its brief form', () => {
-    const failures = Array.from({ length: 15 }, (_, at) => ({
-      ...sampleCampaign.failures[0]!,
-      kind: `cause ${at}`,
-    }));
-    const text = formatCampaign({ ...sampleCampaign, failures }, { brief: true });
+  it('keeps every bug in its brief form', () => {
+    const bugs = Array.from({ length: 15 }, (_, at) => ({ ...bug, title: `cause ${at}` }));
+    const text = formatCampaign({ ...sampleCampaign, bugs }, { brief: true });
     expect(text.match(/cause \d+/g)).toHaveLength(15);
   });
 });

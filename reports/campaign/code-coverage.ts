@@ -1,4 +1,4 @@
-import type { CampaignSummary, CodeCoverageSummary } from './campaign-summary.ts';
+import type { CampaignSummary, CodeCoverageSummary } from '../../core/run/campaign-summary.ts';
 import { count, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { renderNote, renderSection } from '../page/elements.ts';

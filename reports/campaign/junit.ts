@@ -4,10 +4,15 @@ import {
   type JunitProblem,
   formatClassName,
   junitDocument,
+  listSkippedCases,
 } from '../junit-document.ts';
-import { type CampaignSummary, type Group, countConclusiveRuns } from './campaign-summary.ts';
+import {
+  type CampaignSummary,
+  type Group,
+  countConclusiveRuns,
+} from '../../core/run/campaign-summary.ts';
 import { formatBugAddress } from '../replay-command.ts';
-import { type BugSummary, isFailing, isPassed } from './bug-summary.ts';
+import { type BugSummary, isFailing, isPassed } from '../../core/run/bug-summary.ts';
 import { describeCount, formatBugLines, labelBug, statusLabels } from './bugs.ts';
 import { labelGroup } from './tables.ts';
 import type { Outcome } from '../../core/verdict/exit-codes.ts';
@@ -23,7 +28,8 @@ export function renderCampaignJunit(summary: CampaignSummary, outcome: Outcome =
     className: formatClassName(each.system, each.workload),
     problem: findProblem(summary, index),
   }));
-  cases.push(...(summary.bugs ?? []).map((bug, _, all) => createBugCase(bug, all)));
+  cases.push(...summary.bugs.map((bug, _, all) => createBugCase(bug, all)));
+  cases.push(...listSkippedCases(summary.obligations));
   // A campaign can be unknown although each of its combinations has valid runs.
   if (summary.valid === 'unknown') {
     const text = listing(summary.unknowns);
@@ -71,7 +77,7 @@ function findProblem(summary: CampaignSummary, index: number): JunitProblem | nu
     return { kind: 'failure', type: 'invalid', message: `${plural(failed, 'run')} failed`, text };
   }
   if (countConclusiveRuns(combination) > 0) return null;
-  if (outcomes.unknown === 0)
+  if (combination.done === 0)
     return { kind: 'skipped', type: 'skipped', message: 'no run was executed', text: '' };
   const text = listing(summary.unknowns, index);
   return { kind: 'failure', type: 'unknown', message: 'all runs were inconclusive', text };

@@ -3,7 +3,7 @@ import { formatMarkdownHeading } from '../headline.ts';
 import type { Outcome } from '../../core/verdict/exit-codes.ts';
 import { count } from '../format.ts';
 import { cell, fenced } from '../markup/markdown-text.ts';
-import type { CampaignSummary, Group } from './campaign-summary.ts';
+import type { CampaignSummary, Group } from '../../core/run/campaign-summary.ts';
 import {
   buildCombinationTable,
   buildCampaignFaultTable,
@@ -11,11 +11,12 @@ import {
   labelGroup,
   listOtherGroups,
 } from './tables.ts';
-import type { BugSummary } from './bug-summary.ts';
+import type { BugSummary } from '../../core/run/bug-summary.ts';
 import { describeCount, labelBug, listBugCommands, listBugFacts, statusLabels } from './bugs.ts';
 import { formatTotals } from './text.ts';
 import { formatCodeCoverage, formatHints } from './code-coverage.ts';
 import { formatStorageCalls, formatUntriedCalls } from './storage-calls.ts';
+import { describeUntried } from './untried.ts';
 import { formatRecoverySentences } from './recovery.ts';
 
 const maxGroups = 20;
@@ -25,16 +26,17 @@ export function renderCampaignMarkdown(
   summary: CampaignSummary,
   outcome: Outcome = summary,
 ): string {
-  const { bugs, failures, unknowns } = summary;
+  const { bugs, unknowns } = summary;
   const parts = [
     formatMarkdownHeading(outcome, `campaign over ${cell(formatSeedRange(summary))}`),
     cell(outcome.reason, 2000),
     formatTotals(summary),
-    ...(bugs === undefined ? section('Failures', failures) : formatBugs(bugs)),
+    ...formatBugs(bugs),
     formatMarkdownTable(buildCombinationTable(summary)),
     ...section('Inconclusive', unknowns),
     ...section('Other findings', listOtherGroups(summary)),
     formatMarkdownTable(buildCampaignFaultTable(summary)),
+    ...describeUntried(summary.obligations ?? []).map((each) => `Not tried: ${cell(each, 500)}`),
     ...formatRecoverySentences(summary).map((sentence) => cell(sentence, 1000)),
     ...formatStorageCalls(summary).map((line) => `Storage: ${cell(line, 500)}`),
     ...formatUntriedCalls(summary).map((line) => cell(line, 2000)),

@@ -1,6 +1,6 @@
 import { renderDocument } from '../page/document.ts';
 import { shorten } from '../../core/visible-text.ts';
-import type { CampaignSummary } from './campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import {
   type GroupContext,
   renderCombinationSection,
@@ -16,6 +16,7 @@ import { type BugContext, renderBugSection } from './bug-section.ts';
 import { formatSeedRange, listOtherGroups } from './tables.ts';
 import { renderCodeSection } from './code-coverage.ts';
 import { renderStorageSection } from './storage-calls.ts';
+import { renderUntriedSection } from './untried.ts';
 import { renderRecoverySection } from './recovery.ts';
 
 /** Renders `summary.html`: a self-contained page without scripts. Without `toRelative`, it has no links to saved runs. */
@@ -31,9 +32,7 @@ export function renderCampaignPage(
     about:
       'Runs that fail in the same way are grouped, regardless of values, nodes and times. The smallest comes first.',
     // An exception has its stack trace only here.
-    groups: summary.failures.filter(
-      ({ outcome }) => summary.bugs === undefined || outcome === 'crashed',
-    ),
+    groups: summary.failures.filter(({ outcome }) => outcome === 'crashed'),
   });
   const unknowns = renderGroupSection(context, {
     id: 'unknowns',
@@ -53,11 +52,12 @@ export function renderCampaignPage(
     title: `${summary.valid}: campaign over ${shorten(formatSeedRange(summary), 70)}`,
     sections: [
       ['verdict', 'Verdict', verdictSection(summary)],
-      ['bugs', 'Bugs', renderBugSection(summary.bugs ?? [], { toRelative, stories })],
+      ['bugs', 'Bugs', renderBugSection(summary.bugs, { toRelative, stories })],
       ['failures', 'Failures', failures],
       ['unknowns', 'Inconclusive', unknowns],
       ['findings', 'Other findings', others],
       ['problems', 'Notes', renderProblemSection(summary)],
+      ['untried', 'Not tried', renderUntriedSection(summary)],
       ['combinations', 'Combinations', renderCombinationSection(summary)],
       ['faults', 'Faults', faultSection(summary)],
       ['recovery', 'Recovery', renderRecoverySection(summary)],

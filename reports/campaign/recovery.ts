@@ -4,7 +4,7 @@ import { shorten } from '../../core/visible-text.ts';
 import type { OverviewRow } from '../overview.ts';
 import { renderList, renderSection } from '../page/elements.ts';
 import { describeRecovery, describeWaiver } from '../waivers.ts';
-import type { CampaignSummary } from './campaign-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 
 /** Lists the longest recovery of a campaign, and the demands that its runs did not make. */
 export function listRecoveryRows(summary: CampaignSummary): OverviewRow[] {

@@ -21,7 +21,7 @@ import {
   type Group,
   type OutcomeCounts,
   outcomes,
-} from './campaign-summary.ts';
+} from '../../core/run/campaign-summary.ts';
 import {
   markOutcome,
   buildCombinationTable,
@@ -198,7 +198,7 @@ export function renderDistributionSection(summary: CampaignSummary): Markup {
 <p class="faint">Of all operations, ${count(ok)} succeeded,
 ${mismatch > 0 && `${count(mismatch)} returned a mismatch, `}${count(fail - mismatch)} failed without effect,
 and ${count(info)} were indeterminate.</p>
-<div class="histograms">${histogram('Operations per run', summary.operationsPerRun)}${histogram('Effective faults per run', summary.bitesPerRun)}</div></section>`;
+<div class="histograms">${histogram('Operations per run', summary.operationsPerRun)}${histogram('Effective faults per run', summary.effectiveFaultsPerRun)}</div></section>`;
 }
 
 function histogram(title: string, buckets: readonly Bucket[]): Markup {

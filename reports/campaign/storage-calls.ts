@@ -2,7 +2,7 @@ import { count, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { renderNote, renderSection } from '../page/elements.ts';
 import { type Column, renderHtmlTable } from '../table.ts';
-import type { CallKindSummary, CampaignSummary } from './campaign-summary.ts';
+import type { CallKindSummary, CampaignSummary } from '../../core/run/campaign-summary.ts';
 
 const maxNamedKinds = 10;
 const maxRows = 300;

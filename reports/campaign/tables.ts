@@ -11,7 +11,7 @@ import {
   outcomes,
   type FindingGroup,
   type Group,
-} from './campaign-summary.ts';
+} from '../../core/run/campaign-summary.ts';
 
 /** Formats the number of runs: `100`, or `40 of 100` if some are missing. */
 export function formatProgress({ done, total }: Pick<CampaignSummary, 'done' | 'total'>): string {
@@ -52,16 +52,17 @@ export function buildCombinationTable(summary: CampaignSummary): Table<Combinati
 
 /** Builds the table of how often each fault had an effect. */
 export function buildCampaignFaultTable({ faults }: CampaignSummary): Table<FaultSummary> {
-  const formatShare = ({ bit, injected }: FaultSummary): string => formatPercent(bit, injected);
+  const formatShare = ({ effective, injected }: FaultSummary): string =>
+    formatPercent(effective, injected);
   return {
     rows: faults,
     columns: [
       { title: 'fault', kind: 'header', maxWidth: 30, cell: ({ fault }) => fault },
       { title: 'injected', kind: 'number', cell: ({ injected }) => count(injected) },
-      { title: 'had effect', kind: 'number', cell: ({ bit }) => count(bit) },
+      { title: 'had effect', kind: 'number', cell: ({ effective }) => count(effective) },
       { title: 'percent', kind: 'number', shown: 'in HTML', cell: formatShare },
       { title: 'in runs', kind: 'number', cell: ({ runs }) => count(runs) },
-      { title: 'effect in runs', kind: 'number', cell: ({ runsBitten }) => count(runsBitten) },
+      { title: 'effect in runs', kind: 'number', cell: ({ runsAffected }) => count(runsAffected) },
     ],
   };
 }
@@ -110,9 +111,6 @@ export function labelGroup(group: Group | FindingGroup): string {
 }
 
 /** Lists the findings that decided no run, without the violations, which the summary has as bugs or as their consequences. */
-export function listOtherGroups({
-  otherFindings = [],
-  bugs = [],
-}: CampaignSummary): FindingGroup[] {
+export function listOtherGroups({ otherFindings = [], bugs }: CampaignSummary): FindingGroup[] {
   return otherFindings.filter(({ status }) => status !== 'violation' || bugs.length === 0);
 }

@@ -14,7 +14,7 @@ import type {
   Example,
   FindingGroup,
   Group,
-} from './campaign-summary.ts';
+} from '../../core/run/campaign-summary.ts';
 import {
   buildCombinationTable,
   buildCampaignFaultTable,
@@ -22,7 +22,7 @@ import {
   labelGroup,
   listOtherGroups,
 } from './tables.ts';
-import { type BugSummary, isFailing } from './bug-summary.ts';
+import { type BugSummary, isFailing } from '../../core/run/bug-summary.ts';
 import {
   describeCount,
   findRememberCommand,
@@ -32,6 +32,7 @@ import {
 } from './bugs.ts';
 import { coverProfileFile, formatCodeCoverage, formatHints } from './code-coverage.ts';
 import { formatStorageCalls } from './storage-calls.ts';
+import { describeUntried } from './untried.ts';
 import { listRecoveryRows } from './recovery.ts';
 
 /** The HTML page has more. */
@@ -41,13 +42,13 @@ const maxExcusedKinds = 12;
 
 /**
  * Formats a campaign summary for the terminal: the verdict first, the report path and command last.
- * The brief form has every group of failures, with one example.
+ * The brief form has every bug, with one example.
  */
 export function formatCampaign(
   summary: CampaignSummary,
   { color = false, brief = false, omitsVerdict = false } = {},
 ): string {
-  const { valid, bugs, failures, unknowns, combinations } = summary;
+  const { valid, bugs, unknowns, combinations } = summary;
   const maxExamples = brief ? 1 : maxVerboseExamples;
   const { excused = [], listed = [] } = Object.groupBy(listOtherGroups(summary), ({ status }) =>
     brief && status === 'excused' ? 'excused' : 'listed',
@@ -56,6 +57,7 @@ export function formatCampaign(
     ['tested', describeScope(summary)],
     ['ran', formatTotals(summary)],
     ['faults', brief ? describeFaults(summary.faults) : ''],
+    ['not tried', oneLine(describeUntried(summary.obligations ?? []).join('; '), 1500)],
     ...listRecoveryRows(summary),
     ...listExcuses(excused),
     ...formatStorageCalls(summary).map((line): OverviewRow => ['storage', line]),
@@ -65,7 +67,7 @@ export function formatCampaign(
   const worthListing = combinations.length > 1 && valid !== 'valid' ? failing : [];
   const sections = [
     omitsVerdict ? '' : formatHeadline(summary, color),
-    bugs === undefined ? groupList('failures', failures, maxExamples) : formatBugs(bugs, brief),
+    formatBugs(bugs, brief),
     groupList('inconclusive', unknowns, maxExamples, summary),
     groupList('other findings', listed, 1, summary),
     [

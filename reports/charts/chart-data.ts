@@ -1,5 +1,4 @@
 import { getTimedOutMs } from '../../core/run/latency.ts';
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import { removeEchoReads } from '../../core/history/echo-reads.ts';
 import type { Periods, Plan, RunStats, TimeRange } from '../../core/run/run.ts';
 import { spanRanges } from '../../core/time/time-ranges.ts';
@@ -148,7 +147,7 @@ function moveToPhaseLane(band: Band): Band {
 function describePlan(name: string, plan: Plan): readonly string[] {
   return [
     `${name}: ${shorten(plan.workload, 40)} on ${shorten(plan.system, 40)}`,
-    formatWorld(plan.world),
+    plan.world,
     plural(plan.nodes, 'node'),
     plural(plan.concurrency, 'client'),
     ...(plan.rate > 0 ? [`${count(plan.rate)} ops/s open loop`] : []),

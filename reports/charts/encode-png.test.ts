@@ -1,5 +1,5 @@
 import { ImageData, createCanvas, loadImage } from 'canvas';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Bitmap, encodePng } from './encode-png.ts';
 
@@ -20,7 +20,7 @@ const images = fc.tuple(side, side).chain(([width, height]) => {
 });
 
 it("an image has the same pixels as with the canvas's own encoder", async () => {
-  const property = fc.asyncProperty(images, async (image) => {
+  const property = fc.property(images, async (image) => {
     const canvas = createCanvas(image.width, image.height);
     const context = canvas.getContext('2d');
     context.putImageData(image, 0, 0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../../core/history/history.ts';
 import { findIdlePeriods } from './find-idle-periods.ts';
@@ -54,8 +54,8 @@ describe('idle periods', () => {
     expect(findIdlePeriods(seenOf(spans), faults, spans.at(-1)![1])).toEqual([]);
   });
 
-  it('change only the spacing of the time axis', () => {
-    fc.assert(
+  it('change only the spacing of the time axis', async () => {
+    await fc.assert(
       fc.property(
         idlePeriods,
         fc.array(fc.double({ min: 0, max: 6e4, noNaN: true })),
@@ -69,8 +69,8 @@ describe('idle periods', () => {
     );
   });
 
-  it('leave a tick in every active period, without crowding the ticks', () => {
-    fc.assert(
+  it('leave a tick in every active period, without crowding the ticks', async () => {
+    await fc.assert(
       fc.property(idlePeriods, (all) => {
         const max = toAxisPosition((all.at(-1)?.toS ?? 0) + 30, all);
         const ticks = timeTicks({ min: 0, max }, all).map(({ value }) => value);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type PointCloud, downsample } from './sampling.ts';
 
@@ -28,8 +28,8 @@ const busy = fc.array(fc.boolean(), { minLength: 12, maxLength: 12 });
 const limit = fc.integer({ min: 12, max: 100 });
 
 describe('a sample of a point cloud', () => {
-  it('is sorted, has no duplicates and never exceeds the limit', () => {
-    fc.assert(
+  it('is sorted, has no duplicates and never exceeds the limit', async () => {
+    await fc.assert(
       fc.property(points, busy, limit, (all, busyCells, most) => {
         const chosen = [...downsample(cloudOf(all, busyCells), most)];
         expect(chosen.length).toBeLessThanOrEqual(Math.max(most, 0));
@@ -38,16 +38,16 @@ describe('a sample of a point cloud', () => {
     );
   });
 
-  it('contains all points if they fit', () => {
-    fc.assert(
+  it('contains all points if they fit', async () => {
+    await fc.assert(
       fc.property(points, busy, (all, busyCells) => {
         expect(downsample(cloudOf(all, busyCells), 400)).toHaveLength(all.length);
       }),
     );
   });
 
-  it('keeps a point of every cell, and the heaviest point of every group', () => {
-    fc.assert(
+  it('keeps a point of every cell, and the heaviest point of every group', async () => {
+    await fc.assert(
       fc.property(points, busy, limit, (all, busyCells, most) => {
         const cloud = cloudOf(all, busyCells);
         const chosen = [...downsample(cloud, most)];

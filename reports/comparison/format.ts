@@ -1,9 +1,8 @@
-import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { digits, formatLatency } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { Column } from '../table.ts';
 import type { Mark } from '../verdict-marks.ts';
-import type { Change, ComparedMetric, Comparison, GateOutcome } from './comparison.ts';
+import type { Change, ComparedMetric, Comparison, GateOutcome } from '../../core/run/comparison.ts';
 
 /** Formats one side's value of a metric with its unit. */
 function formatMetric(row: ComparedMetric, side: 'baseline' | 'candidate'): string {
@@ -152,10 +151,9 @@ export function markGate({ outcome, isInconclusive }: GateOutcome): Mark {
     : { text: '✓ met', tone: 'good' };
 }
 
-/** Returns whether a gate is a reason for the comparison's exit code. */
-export function isFailedGate({ outcome, isInconclusive }: GateOutcome, exitCode: number): boolean {
-  if (outcome === 'missed' || outcome === 'nothing to judge') return true;
-  return isInconclusive && exitCode === exitCodes.unknown;
+/** Returns whether a gate keeps its comparison from passing. */
+export function isFailedGate({ outcome, isInconclusive }: GateOutcome): boolean {
+  return outcome !== 'met' || isInconclusive;
 }
 
 /** States the confidence of the intervals. */

@@ -2,7 +2,7 @@ import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
 import { joinWithAnd, plural } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
-import type { ComparedMetric, Comparison, MetricOutcome } from './comparison.ts';
+import type { ComparedMetric, Comparison, MetricOutcome } from '../../core/run/comparison.ts';
 import {
   adviseOnLimit,
   describeErrors,
@@ -119,8 +119,7 @@ function formatRange(sorted: readonly string[]): string {
  */
 export function chooseTone({ exitCode, gates, rows, overall = [] }: Comparison): Validity {
   if (exitCode !== exitCodes.valid) return exitCode === exitCodes.unknown ? 'unknown' : 'invalid';
-  if (gates.length > 0)
-    return gates.some(({ isInconclusive }) => isInconclusive) ? 'unknown' : 'valid';
+  if (gates.length > 0) return 'valid';
   const primary = rows.filter(
     ({ isPrimary, isGeneratorLimited }) => isPrimary && isGeneratorLimited !== true,
   );

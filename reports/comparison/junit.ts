@@ -1,27 +1,20 @@
 import { type JunitCase, junitDocument } from '../junit-document.ts';
-import type { Comparison } from './comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { isFailedGate, markGate } from './format.ts';
-import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
+import type { Outcome } from '../../core/verdict/exit-codes.ts';
 
-/** Builds a test case for each gate, and one for the validity of each candidate. */
-export function buildComparisonCases({
-  things,
-  gates,
-  exitCode,
-}: Comparison): readonly JunitCase[] {
-  // Without gates, a comparison judges nothing, and passes.
-  const invalidKind = exitCode === exitCodes.valid ? 'skipped' : 'failure';
+/** Builds a test case for each gate, and one for the validity of each side. A valid baseline has none. */
+export function buildComparisonCases({ things, gates }: Comparison): readonly JunitCase[] {
+  const judged = things.filter(({ valid }, at) => at > 0 || valid !== 'valid');
   return [
-    ...things.slice(1).map(({ label, valid }): JunitCase => ({
-      name: `answers of ${label}`,
-      problem:
-        valid === 'invalid'
-          ? { kind: invalidKind, type: 'invalid', message: 'failed the check', text: '' }
-          : null,
-    })),
+    ...judged.map(({ label, valid }): JunitCase => {
+      const message = valid === 'invalid' ? 'failed the check' : 'has no verdict';
+      const problem = { kind: 'failure', type: valid, message, text: '' } as const;
+      return { name: `answers of ${label}`, problem: valid === 'valid' ? null : problem };
+    }),
     ...gates.map((gate): JunitCase => ({
       name: gate.text,
-      problem: isFailedGate(gate, exitCode)
+      problem: isFailedGate(gate)
         ? {
             kind: 'failure',
             type: gate.outcome === 'met' ? 'inconclusive' : gate.outcome,

@@ -1,7 +1,7 @@
 import { cell } from '../markup/markdown-text.ts';
 import { formatMarkdownTable } from '../table.ts';
 import { verdictStyles } from '../verdict-marks.ts';
-import type { Comparison, ComparedMetric } from './comparison.ts';
+import type { Comparison, ComparedMetric } from '../../core/run/comparison.ts';
 import { chooseTone, listOtherHeadlines } from './headlines.ts';
 import { describeConfidence } from './format.ts';
 import { buildGateTable, buildChangeTable, buildRankingTable } from './tables.ts';
@@ -21,7 +21,7 @@ export function renderComparisonMarkdown(
 ): string {
   const { emoji } = verdictStyles[chooseTone(comparison)];
   const reason = cell(outcome.reason, 500);
-  // Without gates, a comparison passes whatever it finds, so the heading of a pass shows the finding.
+  // Without gates, a comparison of valid results passes whatever it finds, so the heading of a pass shows the finding.
   const heading =
     outcome.exitCode === exitCodes.valid
       ? `## ${emoji} ${reason}`

@@ -7,7 +7,7 @@ import type { PageSection } from '../page/document.ts';
 import { renderSection, renderList, renderValue, renderNote } from '../page/elements.ts';
 import { renderPage } from '../page/frame.ts';
 import { type Column, renderHtmlTable } from '../table.ts';
-import type { Comparison, ComparedMetric } from './comparison.ts';
+import type { Comparison, ComparedMetric } from '../../core/run/comparison.ts';
 import { comparisonStyle } from './style.ts';
 import { chooseTone, listOtherHeadlines } from './headlines.ts';
 import { describeConfidence, listNumberColumns } from './format.ts';

@@ -1,7 +1,7 @@
 import type { Markup } from '../markup/markup.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { type Table, type Column, renderHtmlTable } from '../table.ts';
-import type { ComparedMetric, Comparison, GateOutcome } from './comparison.ts';
+import type { ComparedMetric, Comparison, GateOutcome } from '../../core/run/comparison.ts';
 import { describeRowCell, formatRatio, listNumberColumns, markGate, markMetric } from './format.ts';
 
 export const metricColumn: Column<ComparedMetric> = {

@@ -2,7 +2,7 @@ import { formatStartTime } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { formatTextTable } from '../table.ts';
-import type { Comparison } from './comparison.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { listOtherHeadlines } from './headlines.ts';
 import { describeConfidence, markGate } from './format.ts';
 import { buildChangeTable, buildRankingTable } from './tables.ts';

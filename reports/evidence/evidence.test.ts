@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { invalidRun, staleRead } from '../testing/invalid-run.ts';
@@ -43,8 +43,8 @@ describe('evidence', () => {
     ]);
   });
 
-  it('of any shape at all is read without throwing', () => {
-    fc.assert(
+  it('of any shape at all is read without throwing', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const items = [value as Json];
         listIn({ failures: items, cycles: items, breaches: items, lost: { examples: items } });
@@ -80,8 +80,8 @@ const items: fc.Arbitrary<LaneItem[]> = fc.array(
 const end = (bar: Bar): number => bar.x + bar.width;
 
 describe('a lane chart', () => {
-  it('keeps the order of starts and ends exactly', () => {
-    fc.assert(
+  it('keeps the order of starts and ends exactly', async () => {
+    await fc.assert(
       fc.property(items, (drawn) => {
         const { bars } = layOut(drawn);
         const pairs = bars.flatMap((one) => bars.map((other) => [one, other] as const));
@@ -95,8 +95,8 @@ describe('a lane chart', () => {
     );
   });
 
-  it('stays within its frame, and lets no bar cover another', () => {
-    fc.assert(
+  it('stays within its frame, and lets no bar cover another', async () => {
+    await fc.assert(
       fc.property(items, (drawn) => {
         const { bars, width, height } = layOut(drawn);
         const isCovered = (bar: Bar): boolean =>

@@ -12,6 +12,7 @@ import { type Links, countPassesWithout } from './links/links.ts';
 import { findRolesAt, isSoleLeader, type RoleChange } from '../../diagnosis/roles.ts';
 import type { Evidence } from '../../diagnosis/links/evidence.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 const maxAmbushSteps = 3;
 
@@ -253,7 +254,7 @@ export function listWriterSteps(scene: Scene): Candidate[] {
 
 /** Lists the recorded restarts of a simulated program, of which one fault can cause many. */
 function listRestartsNs({ timeline = [], plan }: Scene, node: string): number[] {
-  if (plan?.hasOpaqueNodes !== true) return [];
+  if (plan === undefined || getNodeKind(plan) !== 'program') return [];
   const own = timeline.filter((each) => each.node === node && each.kind === 'start');
   return own.slice(1).flatMap(({ timeNs }) => timeNs ?? []);
 }

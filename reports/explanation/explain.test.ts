@@ -60,6 +60,7 @@ describe('an explanation on real processes', () => {
 
   it('calls a fault necessary only after shrinking', () => {
     const plan = {
+      world: 'local' as const,
       timeoutMs: 1000,
       faults: [{ kind: 'kill', variant: 'one', atMs: 0, durationMs: 1, draw: 0 }],
     };

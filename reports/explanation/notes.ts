@@ -14,6 +14,7 @@ import { mayExitByDesign } from './log-steps.ts';
 import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
 import { describeOddResponse } from './oddities.ts';
 import { type Scene, isLocated } from '../../diagnosis/scene.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 const maxOtherViolations = 3;
 
@@ -99,7 +100,7 @@ function describeStoredKey({ witness: { key }, facts = {} }: Scene): string[] {
 function describeNetwork({ plan }: Scene): string {
   const { loss = 0, duplication = 0 } = plan?.conditions?.network ?? {};
   const impairments = [...(loss > 0 ? ['drops'] : []), ...(duplication > 0 ? ['duplicates'] : [])];
-  if (plan?.hasOpaqueNodes !== true)
+  if (plan === undefined || getNodeKind(plan) !== 'program')
     return impairments.length === 0
       ? ''
       : `, but its network ${impairments.join(' and ')} some messages`;

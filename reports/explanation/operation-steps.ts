@@ -68,7 +68,7 @@ export function describeOperation(
     fail: `reported as failed ${lasted}${error}`,
     info: `indeterminate ${lasted}${error}`,
   }[complete?.phase ?? 'invoke'];
-  // The outcome is stated separately. Older results have the second form.
+  // The outcome is stated separately. A saved label may have either form.
   const action = label.replace(/(?: \(failed\)|, which failed)$/u, '');
   const isRedirected = invoke.node !== undefined && node !== invoke.node;
   return {

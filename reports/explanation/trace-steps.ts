@@ -1,4 +1,13 @@
 import { type Operation, findRespondingNode } from '../../core/history/history.ts';
+import {
+  changesWithRequests,
+  hasLog,
+  isContent,
+  isKeyedData,
+  isMachineKey,
+  isRebuilt,
+  isRequestRecord,
+} from '../../core/protocol/state-labels.ts';
 import type { StateSummary } from '../../core/protocol/state-summary.ts';
 import { duration } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
@@ -91,10 +100,6 @@ function isEventful({ changes, received }: Turn): boolean {
   return changes.length + received.length > 0;
 }
 
-/** State that a node rebuilds after a restart, from its log or from its peers, and so has not lost. */
-const rebuilt =
-  /^(?:role|committed|chosen|votes counted|session|shard|outcomes|place|predecessor|successors|contacts|backends)/u;
-
 /** Each exit of a node, with what its restart lost. */
 function listRestartSteps(turns: readonly Turn[], scene: Scene): Candidate[] {
   const steps = turns.flatMap((turn, at): Candidate[] => {
@@ -106,10 +111,9 @@ function listRestartSteps(turns: readonly Turn[], scene: Scene): Candidate[] {
     )
       return [];
     const restart = turns.slice(at + 1).find((each) => each.node === node);
-    const hasLog = 'last index' in state;
     const lost = (restart?.changes ?? []).filter(
       ({ name, from }) =>
-        from !== undefined && !rebuilt.test(name) && !(hasLog && name.startsWith('key')),
+        from !== undefined && !isRebuilt(name) && !(hasLog(state) && isMachineKey(name)),
     );
     const isOnScene =
       scene.nodes.has(node) || lost.some((each) => rateChange(each, scene.focus) > 0);
@@ -117,7 +121,7 @@ function listRestartSteps(turns: readonly Turn[], scene: Scene): Candidate[] {
     // The fault's own step says that a node was killed.
     if (
       exit === 'killed' &&
-      (!isOnScene || restart === undefined || (lost.length === 0 && !hasLog))
+      (!isOnScene || restart === undefined || (lost.length === 0 && !hasLog(state)))
     )
       return [];
     // A node that describes no state may have lost anything.
@@ -200,10 +204,7 @@ function listOutputSteps(turns: readonly Turn[], { nodes, focus }: Scene): Candi
 /** The last changes of state on the involved nodes, one of each kind, for a violation without operations. */
 function listRecentSteps(turns: readonly Turn[], { nodes, focus }: Scene): Candidate[] {
   const isRoutine = ({ name, to }: Change): boolean =>
-    /^(?:#|key|session|last index|committed|chosen|outcomes|shard \d+ (?:key|record|trans))/u.test(
-      name,
-    ) ||
-    (name === 'role' && (to === serving || to === unsettled));
+    changesWithRequests(name) || (name === 'role' && (to === serving || to === unsettled));
   const own = turns.filter(
     ({ node, changes, isRestart, timeNs }) =>
       (nodes.size === 0 || nodes.has(node)) &&
@@ -307,8 +308,8 @@ export function findLastStates(turns: readonly Turn[]): Map<string, StateSummary
 
 /** Hides the keys, log entries and sessions that the violation is not about. */
 function isShown(name: string, text: string, focus: Focus): boolean {
-  if (/^(?:#|session|outcomes)/u.test(name)) return focus.hasValue(`${name} ${text}`);
-  return !/\bkey\b|transaction/u.test(name) || focus.hasKey(`${name} ${text}`);
+  if (isRequestRecord(name)) return focus.hasValue(`${name} ${text}`);
+  return !isKeyedData(name) || focus.hasKey(`${name} ${text}`);
 }
 
 /** Describes how a node handled an operation: the messages that it waited for, and who had the value. */
@@ -395,12 +396,7 @@ const maxChanges = 5;
 function formatChanges(changes: readonly Change[], focus: Focus): string {
   const hasFocus = changes.some((each) => rateChange(each, focus) > 0);
   return changes
-    .filter(
-      (each) =>
-        !hasFocus ||
-        rateChange(each, focus) > 0 ||
-        !/^#|\bkey\b|transaction|^last index/u.test(each.name),
-    )
+    .filter((each) => !hasFocus || rateChange(each, focus) > 0 || !isContent(each.name))
     .sort((one, other) => rateChange(other, focus) - rateChange(one, focus))
     .slice(0, maxChanges)
     .map((each) => shorten(abbreviate(formatChange(each)), 160))

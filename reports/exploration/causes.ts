@@ -2,7 +2,7 @@
 import { markup } from '../markup/markup.ts';
 import { clip } from '../../core/visible-text.ts';
 import type { Table } from '../table.ts';
-import type { Failure, ScenarioResult } from './exploration.ts';
+import type { Failure, ScenarioResult } from '../../core/run/exploration.ts';
 import { findConflictingPair } from './trace-table.ts';
 
 /** Names the table at which requests interfered, the request that had a fault, or the error of a crash. */

@@ -3,7 +3,7 @@ import { oneLine } from '../markup/one-line.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { Column, Table } from '../table.ts';
 import type { Mark } from '../verdict-marks.ts';
-import type { Comparison, RequestFinding } from './exploration.ts';
+import type { Comparison, RequestFinding } from '../../core/run/exploration.ts';
 
 const marks: Readonly<Record<Comparison['parts'][number]['result'], Mark>> = {
   valid: { text: '✓', tone: 'good' },

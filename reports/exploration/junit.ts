@@ -1,5 +1,5 @@
 import { formatClassName, junitDocument } from '../junit-document.ts';
-import type { Exploration } from './exploration.ts';
+import type { Exploration } from '../../core/run/exploration.ts';
 import { type PinFormat, formatScenario } from './text.ts';
 import type { Outcome } from '../../core/verdict/exit-codes.ts';
 import { getExplorationOutcome } from './outcome.ts';

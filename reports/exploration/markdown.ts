@@ -3,7 +3,7 @@ import { formatMarkdownTable } from '../table.ts';
 import { formatVerdictMarkdown } from '../verdict-marks.ts';
 import { hasIndex, tabulateIndex } from './causes.ts';
 import { gridLegend, tabulatePairs } from './comparison.ts';
-import type { Exploration } from './exploration.ts';
+import type { Exploration } from '../../core/run/exploration.ts';
 import { type PinFormat, formatFailure, listFacts } from './text.ts';
 import type { Outcome } from '../../core/verdict/exit-codes.ts';
 import { getExplorationOutcome } from './outcome.ts';

@@ -1,5 +1,5 @@
 import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
-import type { Exploration } from './exploration.ts';
+import type { Exploration } from '../../core/run/exploration.ts';
 
 /** Returns the outcome of an exploration, with the reason of the first scenario that decided it. */
 export function getExplorationOutcome({ valid, scenarios }: Exploration): Outcome {

@@ -15,7 +15,7 @@ import type {
   Failure,
   ScenarioResult,
   Step,
-} from './exploration.ts';
+} from '../../core/run/exploration.ts';
 import { countCases, countLeftOut, formatLeftOut } from './steps.ts';
 import type { PinFormat } from './text.ts';
 import { tabulateFailure, tabulateSteps } from './trace-table.ts';

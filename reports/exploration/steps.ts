@@ -1,6 +1,6 @@
 // The wording that the terminal, JUnit and the HTML report share.
 import { count, plural } from '../format.ts';
-import type { CaseResult, Coverage, ScenarioResult } from './exploration.ts';
+import type { CaseResult, Coverage, ScenarioResult } from '../../core/run/exploration.ts';
 
 export function countCases(
   { cases }: Pick<ScenarioResult, 'cases'>,

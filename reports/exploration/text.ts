@@ -4,7 +4,7 @@ import { formatTextTable } from '../table.ts';
 import { formatVerdictWord } from '../verdict-marks.ts';
 import { hasIndex, tabulateIndex } from './causes.ts';
 import { formatFinding, formatNotCompared, gridLegend, tabulatePairs } from './comparison.ts';
-import type { Exploration, Failure, ScenarioResult } from './exploration.ts';
+import type { Exploration, Failure, ScenarioResult } from '../../core/run/exploration.ts';
 import { countCases, formatLeftOut } from './steps.ts';
 import { tabulateFailure } from './trace-table.ts';
 

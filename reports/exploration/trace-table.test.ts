@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { formatTextTable } from '../table.ts';
-import type { Step } from './exploration.ts';
+import type { Step } from '../../core/run/exploration.ts';
 import { tabulateFailure } from './trace-table.ts';
 
 function createStep(verb: string, target: string, fields: Partial<Step>): Step {

@@ -3,7 +3,7 @@ import { isConflicting } from '../../core/system/statement.ts';
 import { plural } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { Cell, Column, Table } from '../table.ts';
-import type { Step } from './exploration.ts';
+import type { Step } from '../../core/run/exploration.ts';
 
 /** A list stands for statements that are folded. */
 type Row = Step | Step[];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hostileValues } from '../testing/hostile.ts';
 import { unescaped } from '../testing/tags.ts';
@@ -17,8 +17,8 @@ describe('markup', () => {
     expect(markup`<b>${markup`<i>${'<'}</i>`}</b>`.markup).toBe('<b><i>&#60;</i></b>');
   });
 
-  it('leaves no character that XML 1.0 forbids or that starts markup', () => {
-    fc.assert(
+  it('leaves no character that XML 1.0 forbids or that starts markup', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (value) => {
         expect(escapeText(value)).toMatch(
           /^[\t\n\u{20}-\u{7E}\u{A0}-\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]*$/u,
@@ -28,8 +28,8 @@ describe('markup', () => {
     );
   });
 
-  it('embeds JSON in a script element so that it parses unchanged and closes no tag', () => {
-    fc.assert(
+  it('embeds JSON in a script element so that it parses unchanged and closes no tag', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.constantFrom(...hostileValues), fc.string()), (value) => {
         const text = inlineJson({ [value]: [value] }).markup;
         expect(text).not.toMatch(/[<>&\u{2028}\u{2029}]/u);

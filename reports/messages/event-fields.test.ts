@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { EventFields, TimelineEvent } from '../../core/run/timeline.ts';
 import { damageCauses, damageForms } from '../../core/simulation/file-damage.ts';
@@ -44,8 +44,8 @@ it.each<[string, TimelineEvent['kind'], fc.Arbitrary<EventFields>]>([
   ['damage', 'damage', fc.record({ damage })],
   ['a failed call', 'machine', fc.record({ failedCall })],
   ['an ambush', 'machine', fc.record({ ambushedCall: path.map((name) => `sync of ${name}`) })],
-])('the line of %s gives its fields back', (_, kind, arbitrary) => {
-  fc.assert(
+])('the line of %s gives its fields back', async (_, kind, arbitrary) => {
+  await fc.assert(
     fc.property(arbitrary, (fields) => {
       const event = { timeNs: 1e9, node: 'n1', kind, text: formatEventFields(fields)! };
       expect(parseTimelineEvent(formatTimelineEvent(event))).toEqual({ ...event, ...fields });

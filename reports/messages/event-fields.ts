@@ -107,7 +107,7 @@ function formatDamage(damage: FileDamage): string {
 
 const damageSuffix = / \(([a-z ]+)(?:: ([a-z-]+))?, bytes (\d+) to (\d+) of (.*)\)$/u;
 
-/** Older timelines have no form, or only the description, which begins with the path. */
+/** The text may lack the form, or have only the description, which begins with the path. */
 function parseDamage(text: string): FileDamage {
   const [, cause, formName, from = 0, to = Infinity, path = text.split(' ', 1).join()] =
     damageSuffix.exec(text) ?? [];

@@ -21,9 +21,9 @@ interface ParsedTimeline {
   readonly damage: readonly string[];
 }
 
-/** Skips the lines that it cannot read. The files of older versions do not state their number of events. */
+/** Skips the lines that it cannot read. A file may not state its number of events. */
 export function parseTimeline(text: string): ParsedTimeline {
-  const lines = text.replace(/^\uFEFF/u, '').split(/\r?\n/u);
+  const lines = text.split(/\r?\n/u);
   const isCut = lines.pop() !== '';
   const eventLines = lines.filter((line) => line !== '' && !line.startsWith('#'));
   const [, stated = 0] = /^# (\d+) events$/u.exec(lines[1] ?? '') ?? [];

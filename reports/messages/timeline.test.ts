@@ -87,7 +87,7 @@ describe('a saved timeline', () => {
 
   it.each([
     ['whole', text, 3, []],
-    ['saved on Windows', `\uFEFF${text.replaceAll('\n', '\r\n')}`, 3, []],
+    ['saved on Windows', text.replaceAll('\n', '\r\n'), 3, []],
     ['cut within a line', text.slice(0, -3), 2, ['is cut short']],
     ['cut after a line', text.replace(/.*\n$/, ''), 2, ['is cut short']],
     ['garbled', text.replace('0.000001', '\uFFFD'), 2, ['has 1 unreadable line']],

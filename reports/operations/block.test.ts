@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../core/history/event.ts';
 import { historyOf, operationsOf } from '../../core/history/history.ts';
@@ -102,8 +102,8 @@ describe('the operations of a page', () => {
 });
 
 describe('variable-length integers', () => {
-  it('survive a round trip', () => {
-    fc.assert(
+  it('survive a round trip', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: 2 ** 52 })), (values) => {
         const read: number[] = [];
         let value = 0;

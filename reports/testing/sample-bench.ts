@@ -27,7 +27,7 @@ export function sampleBench({
     ),
   );
   return {
-    schema: 1,
+    schema: 2,
     name: `bench-${subjects.join('-')}`,
     startedAt: '2026-01-31T12:00:00.000Z',
     command: `dtest bench ${subjects.join(' ')} --concurrency ${clients.join(',')} --seed ${String(seed)}`,

@@ -1,4 +1,8 @@
-import type { CampaignSummary, CombinationSummary, Group } from '../campaign/campaign-summary.ts';
+import type {
+  CampaignSummary,
+  CombinationSummary,
+  Group,
+} from '../../core/run/campaign-summary.ts';
 
 const combination = (reads: string, invalid: number): CombinationSummary => ({
   workload: 'register',
@@ -28,7 +32,7 @@ const group = (outcome: Group['outcome'], kind: string): Group => ({
 
 /** A campaign with one kind of violation and one kind of crash. */
 export const sampleCampaign: CampaignSummary = {
-  schema: 1,
+  schema: 2,
   path: 'store/campaign/x',
   command: 'dtest campaign --reads index,local',
   startedAt: '2026-11-21T09:00:00.000Z',
@@ -48,9 +52,27 @@ export const sampleCampaign: CampaignSummary = {
   events: 2_500_000,
   outcomes: { valid: 85, invalid: 12, crashed: 1, unknown: 2 },
   combinations: [combination('index', 0), combination('local', 12)],
+  bugs: [
+    {
+      identity: { failure: 'invariants: stale read' },
+      title: 'stale read',
+      status: 'new',
+      system: 'raft',
+      settings: { reads: 'local' },
+      count: 12,
+      of: 100,
+      example: {
+        seed: 3,
+        reason: 'the reason of seed 3',
+        command: 'dtest run register --seed 3',
+        path: 'store/register-raft/x',
+        bugNumber: 1,
+      },
+    },
+  ],
   failures: [group('invalid', 'stale read'), group('crashed', 'it threw')],
   unknowns: [group('unknown', 'no cas ever succeeded')],
-  faults: [{ fault: 'kill', injected: 900, bit: 800, runs: 100, runsBitten: 99 }],
+  faults: [{ fault: 'kill', injected: 900, effective: 800, runs: 100, runsAffected: 99 }],
   landmarks: [
     { system: 'raft', landmark: 'killed handing over', runs: 0, of: 100 },
     { system: 'raft', landmark: 'snapshot installed', runs: 1, of: 100 },
@@ -58,6 +80,6 @@ export const sampleCampaign: CampaignSummary = {
   ],
   operations: { ok: 80_000, fail: 15_000, info: 5000 },
   operationsPerRun: [{ from: 1000, to: 1999, runs: 100 }],
-  bitesPerRun: [{ from: 5, to: 9, runs: 100 }],
+  effectiveFaultsPerRun: [{ from: 5, to: 9, runs: 100 }],
   problems: ['seed 9 came out otherwise when it was run again'],
 };

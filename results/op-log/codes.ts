@@ -15,6 +15,8 @@ export const operationShift = 2;
 export const partFlag = 0x20;
 /** Marks a preload operation, which writes the initial data before the round starts. */
 export const preloadFlag = 0x40;
+/** The tag of a whole read that a scan has performed on one of its keys. */
+export const scannedTag = 0xfd;
 /**
  * Tags of records that define an error code and its message. `errorTag` records also contain the
  * reason; older journals use `wordsTag`.

@@ -3,8 +3,8 @@ import { type Reason, isError } from '../../core/history/reason.ts';
 import { operationNames, partFlag, phaseCodes, phaseNames, preloadFlag } from './codes.ts';
 
 /**
- * The operations of a benchmark round in columnar form: one row per operation, in invocation order
- * within each thread. Times are nanoseconds on the round's clock.
+ * The operations of a benchmark round in columnar form: one row per operation, in the order in which
+ * each thread recorded them. Times are nanoseconds on the round's clock.
  */
 export interface Columns {
   readonly count: number;

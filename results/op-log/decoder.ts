@@ -2,10 +2,12 @@ import type { Reason } from '../../core/history/reason.ts';
 import {
   type JournalHeader,
   absent,
+  encodeTag,
   errorTag,
   firstValue,
   partFlag,
   phaseCodes,
+  scannedTag,
   unreadable,
   wordsTag,
 } from './codes.ts';
@@ -101,7 +103,8 @@ function decodeRecord(decoding: DecoderState): void {
   }
   decoding.lastNs += readVarint(decoding);
   const phase = first & 3;
-  if (phase === phaseCodes.invoke) decodeInvoke(decoding, first, slot);
+  if (first === scannedTag) decodeScanned(decoding, slot);
+  else if (phase === phaseCodes.invoke) decodeInvoke(decoding, first, slot);
   else decodeEnd(decoding, first, slot);
 }
 
@@ -151,13 +154,38 @@ function decodeEnd(decoding: DecoderState, tag: number, slot: number): void {
   columns.phase[at] = phase;
   columns.endNs[at] = lastNs;
   if (phase === phaseCodes.ok) {
-    columns.result[at] = code === absent ? -1 : code === unreadable ? -2 : code - firstValue;
+    columns.result[at] = decodeResult(code);
     return;
   }
   columns.error[at] = words[code] ?? 0;
   if (phase === phaseCodes.info) {
     processes[slot] = (processes[slot] ?? 0) + header.slots * header.threads;
   }
+}
+
+/** The reads of a scan overlap, which those of one process never do. Each therefore gets a process above all others. */
+const processesPerOffset = 2 ** 24;
+
+function decodeScanned(decoding: DecoderState, slot: number): void {
+  const { columns, lastNs, processes } = decoding;
+  const firstKey = readVarint(decoding);
+  const offset = readVarint(decoding);
+  const callNs = lastNs - readVarint(decoding);
+  const result = decodeResult(readVarint(decoding));
+  const at = columns.count++;
+  columns.tag[at] = encodeTag('read', partFlag);
+  columns.phase[at] = phaseCodes.ok;
+  columns.process[at] = (processes[slot] ?? 0) + (1 + offset) * processesPerOffset;
+  columns.key[at] = firstKey + offset;
+  columns.value[at] = -1;
+  columns.result[at] = result;
+  columns.dueNs[at] = callNs;
+  columns.callNs[at] = callNs;
+  columns.endNs[at] = lastNs;
+}
+
+function decodeResult(code: number): number {
+  return code === absent ? -1 : code === unreadable ? -2 : code - firstValue;
 }
 
 function readVarint(decoding: DecoderState): number {

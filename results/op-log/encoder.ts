@@ -6,6 +6,7 @@ import {
   errorTag,
   firstValue,
   phaseCodes,
+  scannedTag,
   unreadable,
 } from './codes.ts';
 
@@ -17,6 +18,13 @@ export interface EncodedInvocation {
   readonly value: number;
   /** The scheduled start time, or -1 if the operation is not scheduled. */
   readonly dueNs: number;
+}
+
+/** A scan of consecutive keys. `index` is the client's slot. */
+export interface CompletedScan {
+  readonly index: number;
+  readonly key: number;
+  readonly sentNs: number;
 }
 
 /** The completion of an unsuccessful operation. */
@@ -40,6 +48,8 @@ export interface JournalEncoder {
    */
   ok(tag: number, slot: number, result: number): void;
   lost(tag: number, slot: number, loss: UnsuccessfulCompletion): void;
+  /** Records what the scan that a slot has just completed found at each key, beginning with its first. */
+  scanned(scan: CompletedScan, results: readonly number[]): void;
   /** The time of the last record. */
   readonly lastNs: number;
   /** Emits all buffered bytes. */
@@ -101,7 +111,16 @@ export function createJournalEncoder(
     },
     ok(tag, slot, result) {
       begin(tag | phaseCodes.ok, slot);
-      writer.number(result === -1 ? absent : result === -2 ? unreadable : result + firstValue);
+      writer.number(encodeResult(result));
+    },
+    scanned({ index, key, sentNs }, results) {
+      for (const [offset, result] of results.entries()) {
+        begin(scannedTag, index);
+        writer.number(key);
+        writer.number(offset);
+        writer.number(lastNs - sentNs);
+        writer.number(encodeResult(result));
+      }
     },
     lost(tag, slot, { phase, reason, error }) {
       const code = codeOf(reason, error);
@@ -113,4 +132,8 @@ export function createJournalEncoder(
     },
     flush: () => writer.flush(),
   };
+}
+
+function encodeResult(result: number): number {
+  return result === -1 ? absent : result === -2 ? unreadable : result + firstValue;
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { partFlag, encodeTag } from './codes.ts';
 import { isErrorAt } from './columns.ts';
@@ -130,7 +130,7 @@ describe('a journal', () => {
     expect([...endNs]).toEqual([40, 30]);
   });
 
-  it('that is truncated anywhere is read up to that point', () => {
+  it('that is truncated anywhere is read up to that point', async () => {
     const whole = journal((encoder) => {
       for (let value = 0; value < 20; value++) {
         encoder.invoke(write, { ...asked, value, key: 1 << value });
@@ -138,7 +138,7 @@ describe('a journal', () => {
       }
     });
     const start = whole.indexOf(0x0a) + 1;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: start, max: whole.length }), (end) => {
         const { count, key } = decodeJournals([whole.subarray(0, end)]);
         expect([...key]).toEqual(Array.from({ length: count }, (_, at) => 1 << at));
@@ -146,7 +146,7 @@ describe('a journal', () => {
     );
   });
 
-  it('preserves every number and timestamp under any load', () => {
+  it('preserves every number and timestamp under any load', async () => {
     const operations = fc.array(
       fc.record({
         key: fc.nat(2 ** 32 - 1),
@@ -155,7 +155,7 @@ describe('a journal', () => {
       }),
       { maxLength: 5000 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(operations, (all) => {
         const dues: number[] = [];
         const bytes = journal((encoder) => {

@@ -3,43 +3,96 @@
 import type { Op } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { SmokeClient } from '../../core/workload/smoke-test.ts';
+import type { Workload } from '../../core/workload/workload.ts';
+import { getSmokeTest } from '../../workloads/smoke-tests.ts';
 import { type OpenSession, openSmokeSession } from '../phases/smoke-test.ts';
 import type { ClusterContext } from '../run-context.ts';
 import { withLongValues } from './long-values.ts';
 
-/** A short text, and one beyond each common limit: a length of one byte, a page, and a buffer of 8 or 16 KiB. */
-const textSizes = [16, 300, 5000, 30_000];
+/** A short text, and one beyond each common limit: a length of one byte, a page, a buffer of 8 or 16 KiB, and a length of two bytes. */
+const textSizes = [16, 300, 5000, 30_000, 140_000];
 /** Between the keys of the baseline and those that the search for unused keys reads. */
 const firstKey = 2_147_100_000;
 /** The cluster may still be electing a leader after the measurements before this one. */
 const startDeadlineMs = 30_000;
 const stepDeadlineMs = 3000;
 
-/** Resolves with the sizes in ascending order. It is empty if the program takes only numbers. */
-export async function findAcceptedSizes(context: ClusterContext): Promise<readonly number[]> {
-  context.meter.say('trying values of several sizes');
-  const accepted: number[] = [];
-  for (const size of textSizes) {
-    if (!(await acceptsSize(context, size))) break;
-    accepted.push(size);
-  }
-  return accepted.length > 0 && (await acceptsSize(context, 0)) ? [0, ...accepted] : accepted;
+/** See `ProgramProfile`. */
+export interface SizeProfile {
+  /** In ascending order. It is empty if the program takes only numbers. */
+  readonly acceptedSizes: readonly number[];
+  readonly damagedSize?: number;
+  readonly refusedSize?: number;
 }
 
-/** These are sent as numbers, and all greater ones as texts. */
+/**
+ * Only a refusal removes a size. If the program acknowledges a text and returns another, or ends, the size
+ * stays, so that a seed shows the failure. A program that fails at the shortest text takes only numbers.
+ */
+export async function findAcceptedSizes(context: ClusterContext): Promise<SizeProfile> {
+  context.meter.say('trying values of several sizes');
+  const accepted: number[] = [];
+  let refusedSize: number | undefined;
+  for (const size of textSizes) {
+    const result = await trySize(context, size);
+    if (result === 'wrong' && accepted.length > 0)
+      return { acceptedSizes: [...accepted, size], damagedSize: size };
+    if (result !== 'accepted') {
+      refusedSize = size;
+      break;
+    }
+    accepted.push(size);
+  }
+  const takesEmpty =
+    accepted.length > 0 &&
+    hasRegisters(context.test.workload) &&
+    (await trySize(context, 0)) === 'accepted';
+  return {
+    acceptedSizes: takesEmpty ? [0, ...accepted] : accepted,
+    ...(refusedSize !== undefined && { refusedSize }),
+  };
+}
+
+type SizeResult = 'accepted' | 'refused' | 'wrong';
+
+/** A register gets these as numbers, and all greater ones as texts. */
 const maxPlainNumber = 2;
 
-async function acceptsSize({ test, cluster }: ClusterContext, size: number): Promise<boolean> {
-  const { clock, plan, workload } = test;
+async function trySize({ test, cluster }: ClusterContext, size: number): Promise<SizeResult> {
+  const { clock, plan, workload, system } = test;
+  const minText = hasRegisters(workload) ? maxPlainNumber + 1 : 0;
+  let isDamaged = false as boolean;
   await using session = openSmokeSession({
-    system: withLongValues(test.system, (number) => (number > maxPlainNumber ? size : undefined)),
+    system: withLongValues(
+      system,
+      (number) => (number >= minText ? size : undefined),
+      () => (isDamaged = true),
+    ),
     cluster,
     clock,
     settings: plan.settings,
     timeoutMs: stepDeadlineMs,
     firstKey: firstKey + 2 * size,
   });
-  const trial = new SizeTrial(session);
+  const options = { ...plan, clientOperations: system.driver.operations };
+  const result = hasRegisters(workload)
+    ? await tryRegister(new SizeTrial(session), workload, size)
+    : (await getSmokeTest(workload, options).run(session)) === null
+      ? 'accepted'
+      : 'refused';
+  const running = await Promise.all(cluster.nodes.map((node) => node.isRunning()));
+  return isDamaged || running.includes(false) ? 'wrong' : result;
+}
+
+function hasRegisters({ operations }: Workload): boolean {
+  return operations.includes('write');
+}
+
+async function tryRegister(
+  trial: SizeTrial,
+  workload: Workload,
+  size: number,
+): Promise<SizeResult> {
   const has = (op: string): boolean => workload.operations.includes(op);
   const isAccepted =
     (await trial.findReaders()) &&
@@ -47,11 +100,13 @@ async function acceptsSize({ test, cluster }: ClusterContext, size: number): Pro
     (await trial.update({ op: 'write', value: 3 }, 3)) &&
     (!has('cas') || (await trial.update({ op: 'cas', value: [3, 4] }, 4))) &&
     (await trial.update({ op: 'write', value: 1 }, 1));
-  const running = await Promise.all(cluster.nodes.map((node) => node.isRunning()));
-  return isAccepted && !running.includes(false);
+  if (trial.hasMisread) return 'wrong';
+  return isAccepted ? 'accepted' : 'refused';
 }
 
 class SizeTrial {
+  /** Whether an update was acknowledged, and a reader did not return its value. */
+  hasMisread = false;
   readonly #session: OpenSession;
   /** The clients whose nodes return numbers, and so must return texts too. */
   readonly #readers: SmokeClient[] = [];
@@ -74,7 +129,9 @@ class SizeTrial {
   async update(op: Op, value: Json): Promise<boolean> {
     if (!(await this.#succeeds(op, stepDeadlineMs))) return false;
     for (const client of this.#readers) {
-      if (!(await this.#session.poll(() => reads(client, value), stepDeadlineMs))) return false;
+      if (await this.#session.poll(() => reads(client, value), stepDeadlineMs)) continue;
+      this.hasMisread = true;
+      return false;
     }
     return true;
   }

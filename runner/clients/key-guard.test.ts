@@ -26,7 +26,7 @@ const write = (key: number): Op => ({ op: 'write', key, value: 1 });
 
 it('reads a key once before its first operation, except those checked before the run', async () => {
   const { client, asked } = table({});
-  const send = createKeyGuard(100_000);
+  const send = createKeyGuard(100_000, (value) => value === null);
   await Promise.all([send(client, write(100_100)), send(client, write(100_100))]);
   await send(client, write(100_099));
   expect(asked).toEqual(['read 100100', 'write 100100', 'write 100100', 'write 100099']);
@@ -34,7 +34,7 @@ it('reads a key once before its first operation, except those checked before the
 
 it('leaves existing rows unchanged, also in transactions', async () => {
   const { client, values } = table({ 100_200: 'red' });
-  const send = createKeyGuard(100_000);
+  const send = createKeyGuard(100_000, (value) => value === null);
   const txn: Op = { op: 'txn', key: 100_000, value: [['w', 200, 1]] };
   for (const op of [write(100_200), { ...write(100_200), op: 'read' }, txn]) {
     expect(await send(client, op)).toMatchObject({ phase: 'fail', reason: 'refused' });
@@ -44,7 +44,7 @@ it('leaves existing rows unchanged, also in transactions', async () => {
 
 it('sends nothing to a key that could not be read, and reads it again the next time', async () => {
   const { client, asked, state } = table({});
-  const send = createKeyGuard(0);
+  const send = createKeyGuard(0, (value) => value === null);
   state.isDown = true;
   expect(await send(client, write(500))).toMatchObject({ phase: 'fail', reason: 'unreachable' });
   state.isDown = false;
@@ -54,7 +54,7 @@ it('sends nothing to a key that could not be read, and reads it again the next t
 
 it('checks upcoming keys along with reads, so that their first write needs no read', async () => {
   const { client, asked, values } = table({ 101: 'red' });
-  const send = createKeyGuard(0);
+  const send = createKeyGuard(0, (value) => value === null);
   const read: Op = { op: 'read', key: 99, value: null };
   for (const op of [read, read, write(100), write(101)]) await send(client, op);
   expect(asked).toEqual(['read 100', 'read 99', 'read 101', 'read 99', 'write 100']);

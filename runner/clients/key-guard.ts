@@ -1,7 +1,6 @@
 import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { Client } from '../../core/system/system.ts';
-import { isEmpty } from './empty-value.ts';
 import { precheckedKeys } from './unused-keys.ts';
 
 /** Sends an operation, unless one of its keys holds data that this run did not write. */
@@ -18,7 +17,7 @@ const keysAhead = 20;
  * that were not checked before it began, so each of them is read once before its first operation.
  * `firstKey` is the start of the run's keys.
  */
-export function createKeyGuard(firstKey: number, isUnused = isEmpty): GuardedSend {
+export function createKeyGuard(firstKey: number, isUnused: (value: Json) => boolean): GuardedSend {
   const checks = new Map<number, Promise<Outcome | null>>();
   const checkOnce = async (client: Client, key: number): Promise<Outcome | null> => {
     // All clients of a key share one read: a second read might find what the first client wrote.

@@ -96,3 +96,21 @@ it('draws numbers, empty texts, and lengths up to each size', () => {
   );
   expect(new Set(classes)).toEqual(new Set([undefined, 0, 1, 3]));
 });
+
+it.each<[Op['op'], Json]>([
+  ['put-entry', ['ab', 4]],
+  ['enqueue', 4],
+  ['txn', [['append', 7, 4]]],
+])('%s sends its value as a text, and any result returns it as a number', async (op, value) => {
+  let stored: Json = null;
+  const invoke = (sent: Op) => {
+    if (sent.op === op) stored = sent.value;
+    return Promise.resolve({ phase: 'ok', value: stored });
+  };
+  const connect = () => Promise.resolve({ invoke });
+  const system = withLongValues({ driver: { connect } } as unknown as System, () => 70_000);
+  const client = await system.driver.connect({} as Node, {} as ConnectOptions);
+  expect(await client.invoke({ op, key: 1, value })).toMatchObject({ value });
+  expect(JSON.stringify(stored).length).toBeGreaterThan(70_000);
+  expect(await client.invoke({ op: 'scan', key: 1, value: null })).toMatchObject({ value });
+});

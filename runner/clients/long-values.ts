@@ -1,35 +1,79 @@
 // Sends the numbers of a workload as texts of many sizes, and turns them back into numbers. Storage
 // engines treat long values differently, but checkers and stories need only to tell values apart.
-import type { Key, Op, Outcome } from '../../core/history/event.ts';
+import { type Key, type Outcome, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { System } from '../../core/system/system.ts';
 import { translateOperations } from '../../core/workload/translate-operations.ts';
+import { hasReadValues, listReadNumbers, mapWrittenValues } from './value-places.ts';
 
 /** Returns the length of the text that stands for a number, or undefined to send the number itself. */
 export type ChooseLength = (number: number) => number | undefined;
+
+/** In these workloads each read returns every element, so that many long ones would make a run very slow. */
+export const collectionWorkloads: readonly string[] = ['append', 'set', 'txn-list-append'];
+const elementsPerText = 16;
 
 /**
  * Each number gets one of the sizes, or stays a number. Its text has between half of that size and
  * all of it. The choice does not depend on the seed, so a replay with another seed sends the same bytes.
  */
-export function drawLengths(sizes: readonly number[]): ChooseLength {
-  return (number) => {
-    const rng = rngOf(number, 'length');
-    const size = rng.pick([undefined, ...sizes]);
-    return size && rng.int(Math.ceil(size / 2), size);
-  };
+export function drawLengths(sizes: readonly number[], workload = ''): ChooseLength {
+  return (number) => drawText(number, sizes, workload)?.length;
 }
 
-/** Makes the `read`, `write` and `cas` of a system's clients carry texts. The result serves one run. */
-export function withLongValues(system: System, chooseLength: ChooseLength): System {
+function drawText(
+  number: number,
+  sizes: readonly number[],
+  workload: string,
+): Readonly<Record<'size' | 'length', number>> | undefined {
+  if (collectionWorkloads.includes(workload) && number % elementsPerText !== 0) return undefined;
+  const rng = rngOf(number, 'length');
+  const size = rng.pick([undefined, ...sizes]);
+  return size === undefined ? size : { size, length: size && rng.int(Math.ceil(size / 2), size) };
+}
+
+/** Lists the sizes of which a read has returned an intact text, in a run that drew its lengths from `sizes`. */
+export function listReturnedSizes(
+  history: History,
+  sizes: readonly number[],
+  workload: string,
+): ReadonlySet<number> {
+  const values = new LongValues(drawLengths(sizes, workload));
+  const returned = new Set<number>();
+  const isEmpty = (value: Json): boolean =>
+    typeof value === 'number' && drawText(value, sizes, workload)?.size === 0;
+  for (const event of history.events()) {
+    if (returned.size === sizes.length) break;
+    if (isFaultEvent(event)) continue;
+    const { op, key, phase, value } = event;
+    // Which number became the empty text of a key depends on the writes before it.
+    if (phase === 'invoke' && sizes.includes(0) && !returned.has(0))
+      mapWrittenValues(event, (each) => (isEmpty(each) ? values.encode(each, key) : each));
+    for (const number of phase === 'ok' ? listReadNumbers(op, value) : []) {
+      const { size } = drawText(number, sizes, workload) ?? {};
+      if (size === undefined || returned.has(size)) continue;
+      if (typeof values.encode(number, key) === 'string') returned.add(size);
+    }
+  }
+  return returned;
+}
+
+/** Makes a system's clients write texts, and read them as numbers. The result serves one run. */
+export function withLongValues(
+  system: System,
+  chooseLength: ChooseLength,
+  onDamage?: () => void,
+): System {
   const { driver } = system;
-  const values = new LongValues(chooseLength);
+  const values = new LongValues(chooseLength, onDamage);
   const connect = translateOperations(driver, async (client, op) => {
     const key = driver.ignoresKeys?.(['read', 'write']) === true ? undefined : op.key;
-    const outcome = await client.invoke({ ...op, value: values.encodeArgument(op, key) });
-    if (op.op === 'read') return values.decodeRead(outcome, key);
-    return outcome.phase === 'ok' ? { ...outcome, value: op.value } : outcome;
+    const value = mapWrittenValues(op, (each) => values.encode(each, key));
+    const outcome = await client.invoke({ ...op, value });
+    if (hasReadValues(op.op)) return values.decodeResult(outcome, key);
+    return outcome.phase === 'ok' && value !== op.value ? { ...outcome, value: op.value } : outcome;
   });
   return { ...system, driver: { ...driver, connect } };
 }
@@ -46,17 +90,17 @@ class LongValues {
   /** An empty text names no number, so only one number of each key can become one. */
   readonly #emptyValues = new Map<Key | undefined, number>();
 
-  constructor(chooseLength: ChooseLength) {
-    this.#chooseLength = chooseLength;
-  }
+  readonly #onDamage: (() => void) | undefined;
 
-  encodeArgument({ op, value }: Op, key: Key | undefined): Json {
-    if (op === 'cas') return (value as readonly Json[]).map((each) => this.#encode(each, key));
-    return op === 'write' ? this.#encode(value, key) : value;
+  constructor(chooseLength: ChooseLength, onDamage?: () => void) {
+    this.#chooseLength = chooseLength;
+    this.#onDamage = onDamage;
   }
 
   /** A damaged text becomes its description, which no client wrote and every checker therefore rejects. */
-  decodeRead(outcome: Outcome, key: Key | undefined): Outcome {
+  decodeResult(outcome: Outcome, key: Key | undefined): Outcome {
+    if (outcome.phase === 'ok' && Array.isArray(outcome.value))
+      return { ...outcome, value: this.#decodeElements(outcome.value as readonly Json[]) };
     const text = outcome.phase === 'ok' ? outcome.value : outcome.unparsedResult;
     if (typeof text !== 'string') return outcome;
     const value =
@@ -68,12 +112,19 @@ class LongValues {
     return { ...outcome, value: `${text.length} foreign bytes: ${text.slice(0, maxQuotedLength)}` };
   }
 
-  #encode(value: Json, key: Key | undefined): Json {
+  encode(value: Json, key: Key | undefined): Json {
     if (typeof value !== 'number') return value;
     const length = this.#chooseLength(value);
     if (length !== 0) return createText(value, length) ?? value;
     if (!this.#emptyValues.has(key)) this.#emptyValues.set(key, value);
     return this.#emptyValues.get(key) === value ? '' : value;
+  }
+
+  #decodeElements(elements: readonly Json[]): Json[] {
+    return elements.map((each) => {
+      if (Array.isArray(each)) return this.#decodeElements(each as readonly Json[]);
+      return typeof each === 'string' ? (this.#decode(each, true) ?? each) : each;
+    });
   }
 
   #decode(text: string, isParsed: boolean): number | string | undefined {
@@ -83,8 +134,9 @@ class LongValues {
     if (!written) return undefined;
     if (text === written) return number;
     const found = text.slice(match.index);
-    if (found.startsWith(written))
-      return isParsed ? `${number} with other bytes around it` : undefined;
+    if (found.startsWith(written) && !isParsed) return undefined;
+    this.#onDamage?.();
+    if (found.startsWith(written)) return `${number} with other bytes around it`;
     if (written.startsWith(found))
       return `${number} cut to ${found.length} of ${written.length} bytes`;
     let intact = 0;

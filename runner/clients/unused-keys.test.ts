@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { withSleep } from '../../core/time/clock.ts';
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Json } from '../../core/json.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import type { System } from '../../core/system/system.ts';
 import { OutageError, findUnusedKeys } from './unused-keys.ts';
 
@@ -46,7 +47,7 @@ async function found(
         ),
       [Symbol.asyncDispose]: () => Promise.resolve(),
     });
-  const { operations, mayHoldOldKeys } = {
+  const { operations, mayHoldOldKeys, ...options } = {
     operations: ['read', 'write'],
     mayHoldOldKeys: true,
     ...changes,
@@ -59,38 +60,45 @@ async function found(
     timeoutMs: 1000,
     clock,
     concurrency: 4,
+    rng: rngOf(1, 'keys'),
+    ...options,
   });
   return firstKey;
 }
 
-const runs = (count: number): ReadonlyMap<number, Json> =>
-  new Map(Array.from({ length: count }, (_, run) => [run * 100_000 + (run % 3), 7]));
+const drawn = await found(new Map());
 
 describe('the first key of a run', () => {
-  it.each([0, 1, 2, 3, 7, 8, 100])('follows the keys of %i earlier runs', async (count) => {
-    expect(await found(runs(count))).toBe(count * 100_000);
+  it('has ten digits, and depends on the session', async () => {
+    const other = await found(new Map(), { rng: rngOf(2, 'keys') });
+    expect(`${drawn} ${other}`).toMatch(/^1\d{9} 1\d{9}$/);
+    expect(other).not.toBe(drawn);
   });
 
-  it.each([
-    [3, 50, 100_000],
-    [8, 50, 100_000],
-    [400, 9000, 100_000],
-    [0, 250_000, 300_000],
-  ])('follows existing rows %i to %i', async (from, to, first) => {
-    const rows = Array.from({ length: to - from + 1 }, (_, at) => [from + at, 'red'] as const);
-    expect(await found(new Map(rows))).toBe(first);
+  it.each<Json>(['red', 0, '', []])('avoids a row that holds %j', async (value) => {
+    expect(await found(new Map([[drawn + 37, value]]))).not.toBe(drawn);
   });
 
-  it('follows rows that cannot be read', async () => {
+  it('is the same if every unused key reads as 0', async () => {
+    expect(await found({ get: () => 0 })).toBe(drawn);
+  });
+
+  it('avoids a row among all the keys that the caller will use', async () => {
+    const rows = new Map([[drawn + 777, 'red']]);
+    expect(await found(rows)).toBe(drawn);
+    expect(await found(rows, { count: 1000 })).not.toBe(drawn);
+  });
+
+  it('avoids rows that cannot be read', async () => {
     const get = (key: number): Json => {
-      if (key >= 3 && key <= 50) throw new Error('no such field');
+      if (key >= drawn + 3 && key <= drawn + 50) throw new Error('no such field');
       return null;
     };
-    expect(await found({ get })).toBe(100_000);
+    expect(await found({ get })).not.toBe(drawn);
   });
 
   it('is the same if the service is briefly down during the search', async () => {
-    expect(await found(withOutage(10_000))).toBe(0);
+    expect(await found(withOutage(10_000))).toBe(drawn);
   });
 
   it('does not exist if the service stays down, which the error says', async () => {
@@ -99,19 +107,26 @@ describe('the first key of a run', () => {
     await expect(search).rejects.toBeInstanceOf(OutageError);
   });
 
-  it('is a high key after earlier runs, if only written keys can be read', async () => {
-    const far = 1_638_400_000;
-    const after = (runs: number) => (key: number) => {
-      if (key < far || key >= far + runs * 100_000) throw new Error('no such key');
+  it('avoids an earlier run if only written keys can be read', async () => {
+    const get = (key: number): Json => {
+      if (key !== drawn + 1) throw new Error('no such key');
       return 7;
     };
-    expect(await found({ get: after(0) })).toBe(far);
-    expect(await found({ get: after(3) })).toBe(far + 300_000);
+    expect(await found({ get })).toBeGreaterThanOrEqual(1e9);
+    expect(await found({ get })).not.toBe(drawn);
   });
 
-  it('is 0 if no data outlives the nodes, or the system has no read', async () => {
-    expect(await found(runs(3), { mayHoldOldKeys: false })).toBe(0);
-    expect(await found(runs(3), { operations: ['book'] })).toBe(0);
+  it('is high also if the system has no read', async () => {
+    expect(await found(new Map(), { operations: ['book'] })).toBe(drawn);
+  });
+
+  it('is 0 if no data outlives the nodes', async () => {
+    expect(await found(new Map([[1, 7]]), { mayHoldOldKeys: false })).toBe(0);
+  });
+
+  it('is 0 in a simulation, unless `setup` has written there', async () => {
+    expect(await found(new Map(), { isSimulated: true })).toBe(0);
+    expect(await found(new Map([[1, 7]]), { isSimulated: true })).toBe(drawn);
   });
 
   it('does not exist if every key is in use', async () => {

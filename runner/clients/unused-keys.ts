@@ -1,12 +1,14 @@
-import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import type { Cluster, Node, WorldName } from '../../core/cluster/cluster.ts';
 import type { Json } from '../../core/json.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
 import type { Client, ConnectOptions, System } from '../../core/system/system.ts';
 import { sameData } from '../../core/collections/same-data.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { isEmpty } from './empty-value.ts';
-import type { Op, Outcome } from '../../core/history/event.ts';
+import type { Key, Op, Outcome } from '../../core/history/event.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Rng } from '../../core/math/rng.ts';
+import { UsageError } from '../../core/failure.ts';
 import { messageOf } from '../../core/message-of.ts';
 
 /** The size of a run's key range, which is more than a run uses. */
@@ -20,9 +22,17 @@ const sampledKeys = [
 ];
 /** Enough to notice that `setup` has begun to write keys since an earlier search. */
 const spotCheckedKeys = [0, 1, 2, 10, 50];
+/** Enough to notice the data of an earlier run. */
+const firstKeys = [0, 1, 2];
 const maxReaders = 10;
-/** Services may store keys as 32-bit integers. */
-const maxRuns = 2 ** 14;
+/**
+ * Keys are drawn from these spans, which tables rarely reach. All keys have ten digits, so they sort
+ * alike as numbers and as texts, and they fit a service that stores them as 32-bit integers.
+ */
+const runKeys = { min: 1_000_000_000, max: 2_000_000_000 };
+const smokeKeys = { min: 2_100_000_000, max: 2_147_000_000 };
+/** If this many random ranges seem to be in use, the client misreads a missing key. */
+const maxRanges = 20;
 /** Two keys above those of all runs and baselines. */
 const untouchedKeys = [2 ** 31 - 7, 2 ** 31 - 3] as const;
 /** A proxy such as nginx avoids a backend for 10 s after one failure. */
@@ -32,7 +42,13 @@ const outagePollMs = 200;
 export interface KeyOptions extends ConnectOptions {
   readonly system: System;
   readonly cluster: Cluster;
-  readonly workload?: Pick<Workload, 'operations' | 'probe'> | undefined;
+  readonly workload?: Pick<Workload, 'operations' | 'probe' | 'hasCustomGenerator'> | undefined;
+  /** Chooses among the ranges. */
+  readonly rng: Rng;
+  /** A simulation changes no real data. Default: false. */
+  readonly isSimulated?: boolean;
+  /** How many of the first keys must be read, because nothing checks them later. Default: 100. */
+  readonly count?: number;
   /** How many clients may read at once. Default: 1. */
   readonly concurrency?: number;
   /** Whether a search has found the first range unused in a cluster that was set up in the same way. */
@@ -43,18 +59,12 @@ export interface KeyOptions extends ConnectOptions {
   readonly onProgress?: (message: string) => void;
 }
 
-/** Whether the run's keys may already hold data, and dtest can read them. */
-function mayMeetOldKeys({ system, cluster }: Pick<KeyOptions, 'system' | 'cluster'>): boolean {
-  const isFresh = system.traits?.mayHoldOldKeys !== true || cluster.keyPrefix !== undefined;
-  return !isFresh && system.driver.operations.includes('read');
-}
-
 export interface KeyStart {
   readonly firstKey: number;
   /** Whether a read reports an unwritten key as empty, so that the run can check further keys. */
   readonly readsAbsentKeys: boolean;
-  /** Whether a read's result is that of an unused key, if such a result need not be empty. */
-  readonly isUnused?: (value: Json) => boolean;
+  /** Whether a read's result is that of an unused key. */
+  readonly isUnused: (value: Json) => boolean;
 }
 
 /** The system stopped serving reads during the search for unused keys. */
@@ -82,45 +92,109 @@ export interface SearchRead {
   readonly outcome: Outcome;
 }
 
+/** Draws the start of the few keys that a smoke test uses. No run has them. */
+export function drawSmokeKey(rng: Rng): number {
+  return rng.int(smokeKeys.min, smokeKeys.max);
+}
+
+/** Moves a workload's key into the range that begins at `firstKey`. A number keeps its type, also if that is text. */
+export function shiftKey(key: Key, firstKey: number): Key {
+  if (typeof key === 'number') return firstKey + key;
+  return /^\d{1,9}$/.test(key) ? String(firstKey + Number(key)) : `${firstKey}-${key}`;
+}
+
+/**
+ * Throws if an update would reach an object that the users of an existing cluster may own. Only a
+ * key gets the prefix that keeps dtest's data apart from theirs.
+ */
+export function assertUpdatesHaveKeys(
+  system: System,
+  world: WorldName,
+  { operations, reads = ['read'] }: Pick<Workload, 'operations' | 'reads'>,
+): void {
+  if (world !== 'existing' || system.traits?.declaresKeys === true) return;
+  const keyless = operations.filter(
+    (op) => !reads.includes(op) && system.driver.ignoresKeys?.([op]) === true,
+  );
+  if (keyless.length === 0) return;
+  throw new UsageError(
+    `expected every update of an existing cluster to have a key, but ${keyless.join(' and ')} would change data that dtest did not create. ` +
+      'Put {key} into the request, or set `hasKeys: true` if it is harmless. If the service has only one object, and dtest may destroy its content, set `hasKeys: false`',
+  );
+}
+
 /**
  * Finds an unused key range. A database beside the nodes outlives them, with its owner's rows and
- * the values of earlier runs, and reading those would look like a violation. Rejects if every range
- * is in use.
+ * the values of earlier runs. Writing there would destroy data, and reading would look like a
+ * violation. Rejects if every range that it tries is in use.
  */
 export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
-  if (!mayMeetOldKeys(options)) return { firstKey: 0, readsAbsentKeys: false };
+  const { system, cluster } = options;
+  const unchecked = { readsAbsentKeys: false, isUnused: isNull };
+  if (system.traits?.mayHoldOldKeys !== true || cluster.keyPrefix !== undefined)
+    return { ...unchecked, firstKey: 0 };
+  const candidates = listCandidates(options);
+  const [first = 0] = candidates;
+  if (!system.driver.operations.includes('read')) return { ...unchecked, firstKey: first };
   await using stack = new AsyncDisposableStack();
   const reader = stack.use(createReader(options));
   const others = Array.from({ length: Math.min(options.concurrency ?? 1, maxReaders) - 1 }, () =>
     stack.use(createReader(options)),
   );
   options.onProgress?.('looking for unused keys');
-  const controlKey = await findReadableKey(reader, [0, keysPerRun]);
+  const controlKey = await findReadableKey(reader, candidates.slice(0, 2));
   const readsAbsentKeys = controlKey !== undefined;
-  if (options.system.driver.ignoresKeys?.(['read']) === true) {
-    return { firstKey: 0, readsAbsentKeys: false };
+  if (system.driver.ignoresKeys?.(['read']) === true) {
+    const hasOneObject = system.driver.ignoresKeys(system.driver.operations) === true;
+    return { ...unchecked, firstKey: hasOneObject ? 0 : first };
   }
-  const isUnused = await learnInitialValue(options, reader);
-  const isSlow = options.system.traits?.startsProcessPerOperation === true;
-  const search = readsAbsentKeys && !isSlow ? fullSearch : highRangeSearch;
   const readers = [reader, ...others].map((each) =>
     controlKey === undefined ? each : outlastOutages(each, controlKey, options),
   );
-  const run = await firstUnusedRun(search, (each) => {
-    options.onProgress?.(`looking for unused keys from ${each * keysPerRun}`);
-    const isKnown = options.hasUnusedKeys === true && each === 0;
-    const keys = isKnown ? spotCheckedKeys : search.sampledKeys;
-    return isRangeUsed(each, { ...search, sampledKeys: keys, isUnused }, readers);
-  });
-  if (run !== null)
-    return { firstKey: run * keysPerRun, readsAbsentKeys, ...(isUnused && { isUnused }) };
+  let learning: Promise<KeyStart['isUnused']> | undefined;
+  const isFree = async (value: Json | undefined, through: Reader): Promise<boolean> => {
+    // If some keys can be read, a key that cannot may hold a row in another format.
+    if (value === undefined) return !readsAbsentKeys;
+    return value === null || (await (learning ??= learnUnusedValue(options, through)))(value);
+  };
+  const isThorough = readsAbsentKeys && system.traits.startsProcessPerOperation !== true;
+  // Without a thorough search, only keys that tables rarely reach are safe.
+  for (const firstKey of candidates.filter((key) => isThorough || key > 0)) {
+    const keys = isThorough ? listSampledKeys(firstKey, options) : firstKeys;
+    const stored = keys.map((key) => firstKey + key);
+    if (await areAllFree(stored, readers, isFree))
+      return { firstKey, readsAbsentKeys, isUnused: (await learning) ?? isNull };
+  }
   throw new Error(
     'expected unused keys, but every key that dtest read has a value, or could not be read; ' +
-      `dtest try shows the responses. If ${options.system.name} keeps the data of earlier runs, ` +
+      `dtest try shows the responses. If ${system.name} keeps the data of earlier runs, ` +
       'empty it in `setup`. If its client returns anything but null for a missing key, ' +
       'select the value, as in `-> value`, or add an `absent` condition. ' +
       'If it has only one object, set `hasKeys: false`',
   );
+}
+
+/**
+ * Lists the starts of the ranges to try. A simulation prefers the keys of its history, and a custom
+ * generator those that its author chose.
+ */
+function listCandidates({ rng, isSimulated, workload }: KeyOptions): readonly number[] {
+  const drawn = Array.from(
+    { length: maxRanges },
+    () => keysPerRun * rng.int(runKeys.min / keysPerRun, runKeys.max / keysPerRun),
+  );
+  return isSimulated === true || workload?.hasCustomGenerator === true ? [0, ...drawn] : drawn;
+}
+
+function listSampledKeys(firstKey: number, options: KeyOptions): readonly number[] {
+  const { hasUnusedKeys, count = 0 } = options;
+  if (hasUnusedKeys === true && firstKey === 0) return spotCheckedKeys;
+  const all = Array.from({ length: count }, (_, key) => key);
+  return [...all, ...sampledKeys.filter((key) => key >= count)];
+}
+
+function isNull(value: Json): boolean {
+  return value === null;
 }
 
 async function findReadableKey(
@@ -157,80 +231,36 @@ function outlastOutages(reader: Reader, controlKey: number, options: KeyOptions)
 }
 
 /**
- * The objects of a custom workload may start in any state, such as `{ seats: 10 }`. If two keys that
- * nothing uses read the same, resolves with a test for that state.
+ * Learns what an unused key reads as, from two keys that nothing uses. A counter may read as 0, and
+ * the objects of a custom workload may start in any state, such as `{ seats: 10 }`. But where a
+ * missing key reads as null, a key that holds 0 is somebody's row.
  */
-async function learnInitialValue(
+async function learnUnusedValue(
   { workload }: KeyOptions,
   reader: Reader,
 ): Promise<KeyStart['isUnused']> {
-  if (workload?.probe !== undefined || workload?.operations.includes('read') !== true)
-    return undefined;
-  const initial = await reader.valueAt(untouchedKeys[0]);
-  if (initial === undefined || isEmpty(initial)) return undefined;
-  if (!sameData(initial, (await reader.valueAt(untouchedKeys[1])) ?? null)) return undefined;
-  return (value) => sameData(value, initial);
+  const initial = (await reader.valueAt(untouchedKeys[0])) ?? null;
+  const mayStartFilled =
+    workload?.probe === undefined && workload?.operations.includes('read') === true;
+  if (!mayStartFilled && !isEmpty(initial)) return isNull;
+  if (!sameData(initial, (await reader.valueAt(untouchedKeys[1])) ?? null)) return isNull;
+  return (value) => value === null || sameData(value, initial);
 }
 
-interface Search {
-  readonly isUnused?: KeyStart['isUnused'] | undefined;
-  readonly firstRun: number;
-  readonly maxRuns: number;
-  readonly sampledKeys: readonly number[];
-  /** Whether a key that no node returns counts as used. */
-  readonly isSilenceUsed: boolean;
-}
-
-/** If some keys can be read, a key that cannot may hold a row in another format. */
-const fullSearch: Search = { firstRun: 0, maxRuns, sampledKeys, isSilenceUsed: true };
-/**
- * Some services return an error for an unwritten key, just as for a row in another format. The run
- * then uses high keys, which are rarely taken, and checks only for the data of earlier runs. So
- * does a run whose reads are too slow for the full search.
- */
-const highRangeSearch: Search = {
-  firstRun: maxRuns,
-  maxRuns: maxRuns / 4,
-  sampledKeys: [0, 1, 2],
-  isSilenceUsed: false,
-};
-
-/** Returns the index of the first unused range, or null if there is none. */
-async function firstUnusedRun(
-  search: Search,
-  isUsed: (run: number) => Promise<boolean>,
-): Promise<number | null> {
-  const { firstRun } = search;
-  if (!(await isUsed(firstRun))) return firstRun;
-  let [used, unused] = [0, 1];
-  while (await isUsed(firstRun + unused)) {
-    [used, unused] = [unused, 2 * unused];
-    if (unused > search.maxRuns) return null;
-  }
-  while (unused - used > 1) {
-    const middle = Math.floor((used + unused) / 2);
-    if (await isUsed(firstRun + middle)) used = middle;
-    else unused = middle;
-  }
-  return firstRun + unused;
-}
-
-async function isRangeUsed(
-  run: number,
-  search: Search,
+async function areAllFree(
+  keys: readonly number[],
   readers: readonly Reader[],
+  isFree: (value: Json | undefined, through: Reader) => Promise<boolean>,
 ): Promise<boolean> {
-  const { isUnused = isEmpty, isSilenceUsed } = search;
-  const unread = [...search.sampledKeys];
-  let isUsed = false;
+  const unread = keys.values();
+  let areFree = true;
   const readKeys = async (reader: Reader): Promise<void> => {
-    for (let key = unread.shift(); key !== undefined && !isUsed; key = unread.shift()) {
-      const value = await reader.valueAt(run * keysPerRun + key);
-      if (value === undefined ? isSilenceUsed : !isUnused(value)) isUsed = true;
+    for (let next = unread.next(); next.done !== true && areFree; next = unread.next()) {
+      if (!(await isFree(await reader.valueAt(next.value), reader))) areFree = false;
     }
   };
   await Promise.all(readers.map(readKeys));
-  return isUsed;
+  return areFree;
 }
 
 interface Reader {

@@ -17,6 +17,7 @@ import {
 } from './late-responses.ts';
 import type { OpSource } from './op-source.ts';
 import type { Call, Recorder } from '../recorder.ts';
+import { shiftKey } from './unused-keys.ts';
 
 /** Gives workers their operations and receives the events. */
 export type WorkSource = Pick<OpSource, 'take' | 'update'>;
@@ -36,6 +37,8 @@ export interface Workers extends AsyncDisposable {
   awaitLateResponses(stopped: AbortSignal): Promise<void>;
   /** Performs one operation without recording it. The worker must be idle. With `isUnguarded`, its key is not read first. */
   send(worker: number, op: Op, options?: { readonly isUnguarded?: boolean }): Promise<Outcome>;
+  /** Performs and records one operation of the main phase on a new connection, whatever the workers are doing. */
+  sendBeside(node: NodeId, op: Op, recorder: Recorder): Promise<void>;
   nodeOf(worker: number): NodeId;
   /**
    * Binds the workers to the next nodes if there are fewer workers than nodes. Their current nodes
@@ -68,6 +71,8 @@ interface Worker {
   node: Node;
   /** Changes after an indeterminate operation, because that process may never finish. */
   process: number;
+  /** The highest process that has been numbered after it. */
+  lastProcess: number;
   client: Client | undefined;
   failuresInRow: number;
   /** Whether its last recorded operation was an error, which a mismatch is not. */
@@ -90,6 +95,7 @@ export function createWorkers(options: WorkersOptions): Workers {
       index,
       node: nodeAt(index),
       process: index,
+      lastProcess: index,
       client: undefined,
       failuresInRow: 0,
       hadError: false,
@@ -124,6 +130,15 @@ export function createWorkers(options: WorkersOptions): Workers {
       const outcome = await invoke(worker, { op }, { ...options, timeoutMs, guarded });
       if (outcome.phase === 'info') await dropClient(worker);
       return outcome;
+    },
+    async sendBeside(id, op, recorder) {
+      const owner = (workers.find(({ node }) => node.id === id) ?? workers[0]) as Worker;
+      const node = nodes.find((each) => each.id === id) as Node;
+      const process = numberProcess(owner, options.concurrency);
+      const spare = { ...owner, node, process, client: undefined, hadError: false };
+      const work = { ...options, timeoutMs, recorder, stage: undefined, late };
+      await perform(spare, { op }, { update: () => undefined }, work);
+      await dropClient(spare);
     },
     nodeOf: (index) => (workers[index] as Worker).node.id,
     async rotate() {
@@ -180,7 +195,7 @@ function getBackoffMs(failuresInRow: number): number {
 async function perform(
   worker: Worker,
   draw: Draw,
-  source: WorkSource,
+  source: Pick<WorkSource, 'update'>,
   options: Work,
 ): Promise<Outcome> {
   const { recorder, concurrency, stage } = options;
@@ -193,7 +208,7 @@ async function perform(
   );
   worker.hadError = outcome.phase !== 'ok' && outcome.reason !== 'mismatch';
   if (outcome.phase === 'info') {
-    worker.process += concurrency;
+    worker.process = numberProcess(worker, concurrency);
     await dropClient(worker);
   }
   // A generator tracks workers, so it would attribute a late completion to the next operation.
@@ -203,6 +218,12 @@ async function perform(
       : recorder.completion(call, outcome),
   );
   return outcome;
+}
+
+/** Returns a new process, which belongs to the worker by its remainder. */
+function numberProcess(worker: Worker, concurrency: number): number {
+  worker.lastProcess += concurrency;
+  return worker.lastProcess;
 }
 
 /** What a worker and its generator see of an operation that stays open. It is not recorded. */
@@ -327,8 +348,7 @@ async function assertAcceptsConnections(node: Node): Promise<void> {
 function toStoredKey(op: Op, { cluster: { keyPrefix }, firstKey = 0 }: WorkersOptions): Op {
   if (keyPrefix !== undefined) return { ...op, key: `${keyPrefix}${op.key ?? ''}` };
   // A transaction names its own keys, relative to this one.
-  const { key = 0 } = op;
-  return typeof key === 'number' && firstKey > 0 ? { ...op, key: key + firstKey } : op;
+  return firstKey > 0 ? { ...op, key: shiftKey(op.key ?? 0, firstKey) } : op;
 }
 
 async function dropClient(worker: Pick<Worker, 'client'>): Promise<void> {

@@ -79,7 +79,7 @@ it.each([
   (kinds, mayKill) => {
     const nemeses = new Map(kinds.map((each) => [each.name, each]));
     const aim = { ...planned, kind: 'disk', variant: 'sync-error' };
-    const context = { cluster, observer: idleObserver, nemeses, hasOpaqueNodes: true };
+    const context = { cluster, observer: idleObserver, nemeses, nodeKind: 'program' as const };
     expect(chooseFault(aim, disk, [], context)).toMatchObject({ data: { trouble: { mayKill } } });
   },
 );

@@ -9,7 +9,7 @@ import {
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { FaultAim, FaultOrigin } from '../../core/faults/planned-fault.ts';
 import { rngOf } from '../../core/math/rng.ts';
-import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { worldTraits, type NodeKind } from '../../core/cluster/world-traits.ts';
 import { type Observer, findMembers } from '../observer.ts';
 import { type StandbyContext, observeStandbyRoles } from '../standbys.ts';
 import type { NodeMap } from './fault-nodes.ts';
@@ -19,7 +19,7 @@ import { type ChosenFault, actsOnNodes, canOverlap, shareState } from './overlap
 
 interface ChoiceContext extends StandbyContext {
   readonly preferred?: readonly NodeId[] | undefined;
-  readonly hasOpaqueNodes?: boolean | undefined;
+  readonly nodeKind?: NodeKind | undefined;
   /** The kinds of faults of the run. Default: none. */
   readonly nemeses?: ReadonlyMap<string, Nemesis>;
 }
@@ -97,7 +97,7 @@ export function drawFault(
   nemesis: Nemesis,
   { cluster, observer, traits, move, faulted = new Set(), ...run }: DrawContext,
 ): Fault | null {
-  const { preferred, hasOpaqueNodes, nemeses } = run;
+  const { preferred, nodeKind, nemeses } = run;
   const nodes = cluster.nodes.map((node) => node.id);
   const named = aim.nodes?.map(move);
   const members = observer.members();
@@ -114,7 +114,7 @@ export function drawFault(
     isReal: worldTraits[cluster.world].hasRealProcesses,
     canHoldTraffic:
       cluster.network.hold !== undefined && cluster.network.stepAmbushes === undefined,
-    programFaultMs: hasOpaqueNodes === true ? aim.durationMs : undefined,
+    programFaultMs: nodeKind === 'program' ? aim.durationMs : undefined,
     isScheduled: aim.isScheduled,
     hasRestarts: [...(nemeses?.values() ?? [])].some(restartsNodes),
     rng: rngOf(aim.draw, aim.variant),

@@ -1,5 +1,6 @@
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
+import { blocksPeers } from '../../core/faults/fault-evidence.ts';
 import { isExact } from '../../core/faults/planned-fault.ts';
 import type { PlannedFault } from '../../core/run/run.ts';
 import { Injector } from './injector.ts';
@@ -17,6 +18,8 @@ export interface FaultLoop {
   run(): Promise<string | null>;
   /** Returns descriptions of the active faults. */
   active(): readonly string[];
+  /** Whether a fault is cutting links between nodes. */
+  isPartitioned(): boolean;
   /** Whether a planned kind of fault, a serial fault or a scheduled one has not been injected yet but still can be. */
   isKindPending(): boolean;
   /** Returns the time spent injecting and healing so far, which the plan does not allow for. */
@@ -70,6 +73,10 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
       return explainDeadNodes(options.cluster, broken.reason);
     },
     active: () => injector.listActive().map(({ fault }) => fault.summary),
+    isPartitioned: () =>
+      injector
+        .listActive()
+        .some(({ id }) => blocksPeers(options.nemeses, faults[id - firstId]?.kind ?? '')),
     isKindPending: () => [...unfinished].some(isPending),
     delayNs: () => injector.measureBusyNs(),
     postponedNs: () => (unfinished.size === 0 ? 0 : (pace?.delayNs() ?? sequence.measureLagNs())),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { rngOf } from '../../core/math/rng.ts';
@@ -34,8 +34,8 @@ describe('a fault plan', () => {
     expect(plan(42)).not.toEqual(plan(43));
   });
 
-  it('includes each kind, and leaves the beginning and the end without faults', () => {
-    fc.assert(
+  it('includes each kind, and leaves the beginning and the end without faults', async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const timeMs = 30_000;
         const intervalMs = 5000;
@@ -69,7 +69,7 @@ describe('a fault plan', () => {
     expect(countMeetings(true)).toBeLessThan(15);
   });
 
-  it('targets the leader first if requested, and chooses the rest at random', () => {
+  it('targets the leader first if requested, and chooses the rest at random', async () => {
     const aimed = kinds.map(({ nemesis: { name }, variants }) => ({
       nemesis: {
         ...nemesis(name, variants).nemesis,
@@ -77,7 +77,7 @@ describe('a fault plan', () => {
       },
       variants,
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const plan = (leaderFirst: boolean) =>
           planFaults({

@@ -2,7 +2,7 @@ import type { NodeId } from '../../core/cluster/node-id.ts';
 import { type Topology, listRoles } from '../../core/system/roles.ts';
 import type { Plan } from '../../core/run/run.ts';
 
-/** Returns the leader with which a plan's clients move. Older plans have it only in their first fault. */
+/** Returns the leader with which a plan's clients move. By default it is that of the first fault. */
 export function findClientLeader({ clientLeader, faults: [first] }: Plan): NodeId | undefined {
   return clientLeader ?? (first?.isScheduled === true ? undefined : first?.leader);
 }

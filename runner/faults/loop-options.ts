@@ -7,6 +7,7 @@ import type { LogSampler } from '../logs/sampler.ts';
 import type { FailoverContext } from './failover.ts';
 import type { Pace } from './pace.ts';
 import type { UpdatesInFlight } from './updates-in-flight.ts';
+import type { NodeKind } from '../../core/cluster/world-traits.ts';
 
 /** What the chooser, the triggers and the injector work with. */
 export interface FaultLoopOptions extends FailoverContext {
@@ -15,8 +16,7 @@ export interface FaultLoopOptions extends FailoverContext {
   readonly cluster: Cluster;
   /** Aborts if the user interrupts the run. `signal` also aborts at its regular end. */
   readonly interruption?: AbortSignal | undefined;
-  /** Whether the nodes are simulated programs. Default: false. */
-  readonly hasOpaqueNodes?: boolean | undefined;
+  readonly nodeKind?: NodeKind | undefined;
   /** The id of the plan's first fault in the history. Default: 0. */
   readonly firstId?: number;
   /** Lists the nodes that a supervisor would restart. They are started whenever a fault ends. */

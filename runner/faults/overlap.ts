@@ -69,7 +69,7 @@ export function injectBeside(
   const { nemesis, fault } = chosen;
   const sharing = listMerged(chosen, others);
   const merged = sharing.length === 0 ? null : nemesis.merge?.([...sharing, fault]);
-  cluster.setFaultAlone?.(others.length === 0 && fault.targets.length === 1);
+  cluster.programs?.setFaultAlone(others.length === 0 && fault.targets.length === 1);
   return nemesis.inject(merged ?? withoutHeldNodes(chosen, others), cluster, signal);
 }
 

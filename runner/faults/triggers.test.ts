@@ -18,7 +18,7 @@ it.each([
     { fault: { kind: 'kill', targets: [target] } },
     { isScheduled },
     { fault: { kind: earlier, targets: ['n1'] }, timeNs: 0, ok: 0 },
-    { hasOpaqueNodes: true, recorder: { counts: { ok }, nowNs: () => ms * 1e6 } },
+    { nodeKind: 'program', recorder: { counts: { ok }, nowNs: () => ms * 1e6 } },
   ] as unknown as Arguments;
   expect(isTooSoonAfterDiskFault(...situation)).toBe(expected);
 });

@@ -154,10 +154,9 @@ export function isTooSoonAfterDiskFault(
   { fault }: ChosenFault,
   { isScheduled }: PlannedFault,
   healed: HealedFault | undefined,
-  { hasOpaqueNodes, recorder }: FaultLoopOptions,
+  { nodeKind, recorder }: FaultLoopOptions,
 ): boolean {
-  if (hasOpaqueNodes !== true || isScheduled === true || healed?.fault.kind !== 'disk')
-    return false;
+  if (nodeKind !== 'program' || isScheduled === true || healed?.fault.kind !== 'disk') return false;
   return (
     fault.targets.some((node) => healed.fault.targets.includes(node)) &&
     recorder.counts.ok - healed.ok < afterDiskFault.minOperations &&

@@ -21,7 +21,11 @@ function judgeUnder(
   traits: SystemTraits,
   isSimulated: boolean,
 ) {
-  const plan = { settings: {}, ...(isSimulated && { hasOpaqueNodes: true as const }) };
+  const plan = {
+    world: isSimulated ? ('sim' as const) : ('local' as const),
+    settings: {},
+    ...(isSimulated && { hasOpaqueNodes: true as const }),
+  };
   return judge(seen, { plan, system: { traits }, nemeses, windows });
 }
 

@@ -29,13 +29,14 @@ import type {
   UnendedOutage,
 } from './observation.ts';
 import type { Exemption } from '../waivers.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 const violation: Judgment = { status: 'violation' };
 const doubt = (remedy: string): Judgment => ({ status: 'doubt', remedy });
 const excuse = (event: string): Judgment => ({ status: 'excused', excuse: event });
 
 const noCircumstances: Circumstances = {
-  plan: { settings: {} },
+  plan: { world: 'local', settings: {} },
   system: {},
   nemeses: new Map(),
   windows: [],
@@ -50,6 +51,8 @@ export function judge(seen: Observation, circumstances: Circumstances = noCircum
       return { status: 'doubt' };
     case 'false-mismatch':
       return excuse('its response can also mean a refusal');
+    case 'unparsed-read':
+      return doubt('if that response means an error or no value, add a rule `fail` or `absent`');
     case 'endless-shutdown':
       // Some programs drain for many minutes, or ignore the signal on purpose.
       return doubt('if it is meant to run on, use --nemesis all,-stop');
@@ -73,6 +76,14 @@ export function judge(seen: Observation, circumstances: Circumstances = noCircum
       // One node may hang at a gap, and its peers then fail because they cannot join.
       return doubt(blameGaps(seen.gaps));
   }
+}
+
+/** What would excuse a crash also excuses a defect that the process has survived. Nothing makes it more than a doubt. */
+export function judgeSurvivedDefect(seen: ProcessFailure, circumstances: Circumstances): Judgment {
+  const judgment = judge(seen, circumstances);
+  return judgment.status === 'violation'
+    ? doubt('declare its text in `logViolations` if it is a bug, or else in `expectedExits`')
+    : judgment;
 }
 
 /** Only nodes are under test, so this is never a violation. But the run may have tested another system than was meant. */
@@ -154,7 +165,7 @@ function explainByFault(
     effects.mayCrashNodes === true &&
     effects.delayingVariants?.includes(variant) !== true &&
     // The simulator records each call that a disk fails, which is better evidence.
-    !(isOfDisk && plan.hasOpaqueNodes === true);
+    !(isOfDisk && getNodeKind(plan) === 'program');
   if (seen.manner === 'defect') {
     // Linux reports an I/O error in a mapped file with this signal.
     const isBusError = findSignal(seen) === 'SIGBUS' || seen.lines.some(reportsBusError);
@@ -163,7 +174,7 @@ function explainByFault(
   // Some systems stop when they notice that clocks disagree.
   if (requires.changes === 'wall-clock') return ranUnderFault ? undecided : undefined;
   // To tear a write, dtest makes the bundled node server exit in the middle of it.
-  const isTearing = isOfDisk && variant === 'torn' && plan.hasOpaqueNodes !== true;
+  const isTearing = isOfDisk && variant === 'torn' && getNodeKind(plan) !== 'program';
   if (isTearing && fault.targets.includes(seen.node) && seen.latestNs <= activeNs)
     return excuse(`${nameFault(fault)} ended it in the middle of a write`);
   if (!mayFailCalls) return undefined;
@@ -350,6 +361,7 @@ function judgeLateRecovery(seen: LateRecovery, circumstances: Circumstances): Ju
   const faults = listFaults(circumstances, Infinity);
   const explained = explainStayingDown(seen.scope, faults, circumstances);
   if (explained !== undefined) return explained;
+  if (!seen.isDeclared) return doubt('set `recoveryTimeoutMs` to the time that it may take');
   // A cluster that recovers late needed no restart, so nothing shows that the call is the reason.
   if (seen.failedCall !== undefined && !mustSurviveDisk(circumstances))
     return doubt(

@@ -9,13 +9,12 @@ import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Gap } from '../verdict/incarnation-spans.ts';
 import type { FindingDescription } from '../../core/verdict/finding.ts';
 import type { NodeExit } from '../../core/cluster/incarnation.ts';
+import type { NodePlan } from '../../core/cluster/world-traits.ts';
 
 /** Where the user declares what is expected of the system. */
 export interface Declarations {
-  readonly plan: Pick<
-    Plan,
-    'settings' | 'expectedExits' | 'logViolations' | 'watchedLines' | 'hasOpaqueNodes'
-  >;
+  readonly plan: NodePlan &
+    Pick<Plan, 'settings' | 'expectedExits' | 'logViolations' | 'watchedLines'>;
   readonly system: Pick<System, 'traits' | 'constraints'>;
 }
 
@@ -30,6 +29,7 @@ export type Observation =
   | { readonly kind: 'incomplete-check' }
   /** A cas failed although its key had the expected value, with a response that has two meanings. */
   | { readonly kind: 'false-mismatch' }
+  | { readonly kind: 'unparsed-read' }
   /** A simulated process did not end after SIGTERM, although nothing was in its way. */
   | { readonly kind: 'endless-shutdown' }
   /** A simulated protocol threw. */
@@ -182,6 +182,8 @@ export interface LateRecovery {
   readonly form: 'late-recovery';
   readonly scope: OutageScope;
   readonly isSimulated: boolean;
+  /** Whether the limit is the system's own `recoveryTimeoutMs`. */
+  readonly isDeclared: boolean;
   /** A call that a fault had made fail in a process that still runs. */
   readonly failedCall?: string | undefined;
 }

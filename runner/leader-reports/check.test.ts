@@ -45,7 +45,7 @@ function judgePolls(
   const log = new ReportLog(leaderReports);
   for (const poll of polls) log.add(poll);
   const circumstances = {
-    plan: { settings: {} },
+    plan: { world: 'local' as const, settings: {} },
     system: { traits: { leaderReports } },
     nemeses: new Map(),
     windows: [],

@@ -21,11 +21,15 @@ import { signatures } from '../../core/verdict/signatures.ts';
 
 const checker = 'leader-reports';
 
+/** The invariants of a simulated bundled system see every step, so its reports are not compared. */
+function isLeftToInvariants(plan: Test['plan'], driver: Test['system']['driver']): boolean {
+  return driver.reportsLeader !== true && getNodeKind(plan) === 'protocol';
+}
+
 /** Creates the log of a system whose `leader` reports are evidence. Returns undefined for any other. */
 export function createReportLog({ plan, system: { driver, traits } }: Test): ReportLog | undefined {
   const { reportsLeader = false } = driver;
-  // The invariants of a bundled system see every step.
-  if (!reportsLeader && getNodeKind(plan) === 'protocol') return undefined;
+  if (isLeftToInvariants(plan, driver)) return undefined;
   return (traits?.hasUniqueTerms ?? reportsLeader)
     ? new ReportLog(traits?.leaderReports)
     : undefined;
@@ -154,10 +158,9 @@ export function listChangingShards(samples: readonly StatusSample[]): RunFinding
   ];
 }
 
-function summarize({ shards }: ReportLog): JudgedVerdict | undefined {
-  const all = [...shards.values()];
-  const terms = all.reduce((sum, { claims }) => sum + claims.size, 0);
-  const comparedIndexes = all.reduce((sum, shard) => sum + shard.comparedIndexes, 0);
+function summarize(reports: ReportLog): JudgedVerdict | undefined {
+  const all = [...reports.shards.values()];
+  const { terms, hashes: comparedIndexes } = reports.countCompared();
   const hasHashes = all.some(({ nodesWithHashes }) => nodesWithHashes.size > 0);
   if (terms === 0 && !hasHashes) return undefined;
   const summary = [

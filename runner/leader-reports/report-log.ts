@@ -153,6 +153,9 @@ export class ShardLog {
   }
 }
 
+/** In how many terms the claims to lead were compared, and at how many indexes the state hashes. */
+export type ComparedReports = Readonly<Record<'terms' | 'hashes', number>>;
+
 /** Collects the evidence of every status request. The saved samples have only the changes of roles. */
 export class ReportLog {
   /** A cluster without shards has one, whose name is empty. */
@@ -176,5 +179,13 @@ export class ReportLog {
       if (!this.shards.has(name)) this.shards.set(name, new ShardLog(this.declared));
     }
     for (const [name, shard] of this.shards) shard.add(poll, reports.get(name));
+  }
+
+  countCompared(): ComparedReports {
+    const all = [...this.shards.values()];
+    return {
+      terms: all.reduce((sum, { claims }) => sum + claims.size, 0),
+      hashes: all.reduce((sum, { comparedIndexes }) => sum + comparedIndexes, 0),
+    };
   }
 }

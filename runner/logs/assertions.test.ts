@@ -51,7 +51,10 @@ it.each(['1.250000', '-0.250000'])(
       record({ message: 'restarted' }),
       ...Array.from({ length: 3000 }, () => 'serving'),
     ];
-    const declarations = { plan: { settings: {}, hasOpaqueNodes: true }, system: {} } as const;
+    const declarations = {
+      plan: { world: 'sim', settings: {}, hasOpaqueNodes: true },
+      system: {},
+    } as const;
     const excerpt = new LogExcerpt(declarations, 5000);
     for (const line of lines) excerpt.add(`${time} | ${line}\n`);
     const fault = {

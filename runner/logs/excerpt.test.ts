@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { LogExcerpt } from './excerpt.ts';
 import { findUncaughtExceptions } from './uncaught-exceptions.ts';
 
-const plan = { settings: {}, logViolations: ['ledger is off'] };
+const plan = { world: 'local' as const, settings: {}, logViolations: ['ledger is off'] };
 const maxLength = 5000;
 
 function reduce(log: string, chunkLength = 1000) {
@@ -22,19 +22,19 @@ const reports = [
   `Traceback (most recent call last):\n  File "a.py", line 1, in <module>\n${'  step\n'.repeat(60)}KeyError\n`,
 ];
 
-it('a short log is unchanged, however it is chunked', () => {
+it('a short log is unchanged, however it is chunked', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', '\n') });
-  fc.assert(fc.property(text, fc.nat(5), (log, size) => reduce(log, size + 1).text === log));
+  await fc.assert(fc.property(text, fc.nat(5), (log, size) => reduce(log, size + 1).text === log));
 });
 
-it('an excerpt has the findings and the tail of the whole log', () => {
+it('an excerpt has the findings and the tail of the whole log', async () => {
   const analyze = (log: string) => ({
     exceptions: findUncaughtExceptions(log).map((each) => ({ ...each, at: null, span: null })),
     matches: log.match(/ledger is off|DATA RACE/g),
     tail: log.slice(100 - maxLength),
   });
   const parts = fc.array(fc.tuple(fc.constantFrom(...reports), fc.nat(1200)), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(parts, fc.integer({ min: 20, max: 20_000 }), (all, chunkLength) => {
       const log = all.map(([report, lines]) => report + noise(lines)).join('');
       const { text } = reduce(log, chunkLength);

@@ -6,6 +6,7 @@ import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { Circumstances, Occurrence, ProcessFailure } from '../findings/observation.ts';
 import type { IncarnationSpan } from '../verdict/incarnation-spans.ts';
 import { normalizeLine } from './uncaught-exceptions.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 /** What a real node had logged when a fault was about to begin or to be healed. */
 export interface LogSample {
@@ -46,7 +47,7 @@ export function createLineLocator(
   context: Circumstances & LogRecords,
 ): (at: number) => LineOrigin {
   const incarnations = (context.incarnations ?? []).filter((each) => each.node === node);
-  const isLabeled = context.plan.hasOpaqueNodes === true;
+  const isLabeled = getNodeKind(context.plan) === 'program';
   let notes: readonly Note[] | undefined;
   return (at) =>
     (isLabeled

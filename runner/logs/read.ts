@@ -18,7 +18,10 @@ export interface Logs {
   readonly isWhole: boolean;
   /** Why a violation may have been missed. */
   readonly gaps: readonly string[];
-  readonly warnings: readonly string[];
+  /** The patterns of `logs` that matched a file of some node. */
+  readonly matched: readonly string[];
+  /** A sentence for each of the other patterns. */
+  readonly missing: readonly string[];
 }
 
 /** Scans the whole logs of the monitored nodes, in bounded memory. Never rejects. */
@@ -28,13 +31,14 @@ export async function readLogs(
   cursor?: LogCursor,
 ): Promise<Logs> {
   const gaps: string[] = [];
-  const unmatched = new Set(nodes.some(isMonitored) ? declarations.system.launch.logs : []);
+  const { logs: patterns = [] } = declarations.system.launch;
+  const matched = new Set<string>();
   const reads = nodes.filter(isMonitored).map(async (node) => {
     const excerpt = new LogExcerpt(declarations);
     try {
       for await (const chunk of node.streamLogs(cursor)) {
         if (typeof chunk === 'string') excerpt.add(chunk);
-        else unmatched.delete(chunk.matched);
+        else matched.add(chunk.matched);
       }
     } catch (error) {
       gaps.push(`the log of ${node.id} could not be read to its end: ${messageOf(error)}`);
@@ -44,13 +48,15 @@ export async function readLogs(
     return [node.id, text] as const;
   });
   const excerpts = new Map(await Promise.all(reads));
-  const missing = [...unmatched].map(
+  const unmatched = nodes.some(isMonitored) ? patterns.filter((each) => !matched.has(each)) : [];
+  const missing = unmatched.map(
     (pattern) => `no node had a log file "${pattern}" that dtest could read; correct \`logs\``,
   );
-  const isWhole = gaps.length === 0;
+  const found = { excerpts, isWhole: gaps.length === 0, matched: [...matched] };
+  // A declared violation must be looked for in every run. Otherwise, one run of a campaign is enough.
   return listDeclaredPatterns(declarations).length > 0
-    ? { excerpts, isWhole, gaps: [...gaps, ...missing], warnings: [] }
-    : { excerpts, isWhole, gaps, warnings: missing };
+    ? { ...found, gaps: [...gaps, ...missing], missing: [] }
+    : { ...found, gaps, missing };
 }
 
 /** The last pass over the logs. It happens once, so the verdict is about the text that is saved. */
@@ -69,9 +75,9 @@ export function saveLogsOnDispose(
   return {
     read,
     async [Symbol.asyncDispose]() {
+      if (onLog === undefined) return;
       const { excerpts } = await read();
-      for (const node of nodes)
-        await onLog?.(node.id, excerpts.get(node.id) ?? (await node.logs()));
+      for (const node of nodes) await onLog(node.id, excerpts.get(node.id) ?? (await node.logs()));
     },
   };
 }

@@ -5,7 +5,6 @@ import {
   findDeadlock,
   summarizeStacks,
   findCrashingFunction,
-  findFormerCrashingFunction,
   findThrowingFunction,
 } from './stacks.ts';
 
@@ -32,17 +31,12 @@ const frame = (name: string, location = 'store.cc:7') => ({
 });
 
 it.each([
-  ['a lambda called by flush', 'operator', [frame('operator()'), frame('flush(int)')]],
-  [
-    'a lambda called by evict',
-    'operator',
-    [frame('operator()'), frame('operator()'), frame('evict')],
-  ],
-  ['the lambda at store.cc:7', 'operator', [frame('operator()', 'src/store.cc:7')]],
-  ['__page_split', 'serve', [frame('__page_split'), frame('serve')]],
-])('a crash is named after %s, and was named after %s in 0.4.0', (name, former, stack) => {
+  ['a lambda called by flush', [frame('operator()'), frame('flush(int)')]],
+  ['a lambda called by evict', [frame('operator()'), frame('operator()'), frame('evict')]],
+  ['the lambda at store.cc:7', [frame('operator()', 'src/store.cc:7')]],
+  ['__page_split', [frame('__page_split'), frame('serve')]],
+])('a crash is named after %s', (name, stack) => {
   expect(findCrashingFunction(stack)).toBe(name);
-  expect(findFormerCrashingFunction(stack)).toBe(former);
 });
 
 function createThread(id: string, name: string, holder?: string): ThreadStack {

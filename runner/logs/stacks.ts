@@ -38,22 +38,11 @@ export function findThrowingFunction(report: readonly string[]): string | undefi
  * crashed, its function is named too, because one caller can reach many bugs there.
  */
 export function findCrashingFunction(stack: readonly StackFrame[]): string | undefined {
-  return nameCrashPlace(stack, nameFunctionOrLambda);
-}
-
-/** Returns the name that bug files of 0.4.0 have. It told neither lambdas apart, nor functions that begin with `__`. */
-export function findFormerCrashingFunction(stack: readonly StackFrame[]): string | undefined {
-  const frames = stack.filter(({ name }) => !name.startsWith('__'));
-  return nameCrashPlace(frames, nameFunction);
-}
-
-function nameCrashPlace(
-  stack: readonly StackFrame[],
-  name: (frame: StackFrame, callers: readonly StackFrame[]) => string,
-): string | undefined {
   const frames = stack.filter(({ origin }) => origin !== 'runtime');
   const ownAt = frames.findIndex(({ origin }) => origin === 'own');
-  const [first, ...names] = frames.map((frame, at) => name(frame, frames.slice(at + 1)));
+  const [first, ...names] = frames.map((frame, at) =>
+    nameFunctionOrLambda(frame, frames.slice(at + 1)),
+  );
   return ownAt <= 0 ? first : `${names[ownAt - 1]}, at ${first}`;
 }
 

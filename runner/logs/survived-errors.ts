@@ -1,12 +1,12 @@
 // Judges the errors that a node logged and whose process went on running. A server may contain an error
-// within one request, so most of them are only warnings. But suppose that a failed sync leads to an index
-// out of range, which `net/http` recovers while a lock is still held. The node then hangs, and that is no
-// deliberate answer to the failed sync: the process did not survive the defect in any useful sense.
+// within one request, so most of them are only warnings. A defect, such as a nil dereference that `net/http`
+// recovers, is a doubt: only the program's author can say whether that is acceptable. But suppose that it
+// happens while a lock is still held. The node then hangs, and has not survived the defect in any useful sense.
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { RunWarning } from '../../core/run/run.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
-import { judge } from '../findings/judge.ts';
+import { judge, judgeSurvivedDefect } from '../findings/judge.ts';
 import type { Circumstances, ObservedOutage } from '../findings/observation.ts';
 import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { type LineOrigin, describeOrigin } from './line-times.ts';
@@ -39,15 +39,28 @@ export function judgeSurvivedErrors(
   errors: readonly SurvivedError[],
   options: SurvivedErrorOptions,
 ): JudgedErrors {
-  const { harmful = [], harmless = [] } = Object.groupBy(errors, (error) =>
-    error.isDefect && precedesOutage(error, options) ? 'harmful' : 'harmless',
-  );
+  const {
+    harmful = [],
+    contained = [],
+    harmless = [],
+  } = Object.groupBy(errors, (error) => {
+    if (!error.isDefect) return 'harmless';
+    return precedesOutage(error, options) ? 'harmful' : 'contained';
+  });
   const warnings = [...Map.groupBy(harmless, ({ name }) => name)].map(([name, all]) => {
     const { line = '', where = '' } = all[0] ?? {};
     const total = all.length === 1 ? '' : ` (lines: ${all.length})`;
     return { summary: `${options.node} logged an error (${name}) ${where}${total}`, log: [line] };
   });
-  return { findings: harmful.map((error) => createFinding(error, options)), warnings };
+  // Each request may repeat the same defect.
+  const distinct = new Map(
+    contained.toReversed().map((each) => [classifyLogLine(each.line), each]),
+  );
+  const findings = [
+    ...harmful.map((error) => createFinding(error, options)),
+    ...[...distinct.values()].map((error) => createDoubt(error, options)),
+  ];
+  return { findings, warnings };
 }
 
 /** Whether the process that logged the error was later found not to serve. */
@@ -79,5 +92,22 @@ function createFinding(
     summary: `${node} stopped serving after a runtime error ${where}: ${line}`,
     atNs: origin.latestNs,
     ...judge({ kind, node, lines: [line], manner: 'defect', ...origin }, options),
+  };
+}
+
+function createDoubt(
+  { line, at, where }: SurvivedError,
+  options: SurvivedErrorOptions,
+): RunFinding {
+  const { node, locate } = options;
+  const origin = describeOrigin(locate(at));
+  const kind = 'logged-failure';
+  return {
+    kind,
+    node,
+    cause: signatures.survivedRuntimeError(classifyLogLine(line)),
+    summary: `${node} survived a runtime error ${where}: ${line}`,
+    ...(Number.isFinite(origin.latestNs) && { atNs: origin.latestNs }),
+    ...judgeSurvivedDefect({ kind, node, lines: [line], manner: 'defect', ...origin }, options),
   };
 }

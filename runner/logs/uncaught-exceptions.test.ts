@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { findUncaughtExceptions } from './uncaught-exceptions.ts';
+import { findUncaughtExceptions, normalizeLine } from './uncaught-exceptions.ts';
 
 function find(log: string): [message: string, isConclusive: boolean][] {
   const exceptions = findUncaughtExceptions(`listening\n${log}\nlistening\n`);
@@ -76,4 +76,9 @@ it.each([
   ],
 ])('classifies %s', (_, log, expected) => {
   expect(find(log)).toEqual(expected);
+});
+
+it('a long line is the same text with and without its time label', () => {
+  const line = `{"level":"fatal","stacktrace":"${'frame '.repeat(400)}"}`;
+  expect(normalizeLine(`12.710923 | ${line}`)).toBe(normalizeLine(line));
 });

@@ -71,9 +71,10 @@ export function splitLog(log: string): string[] {
 
 /** Truncates a log line and strips its color codes, process label and trailing space. */
 export function normalizeLine(line: string): string {
+  // The labels go first, so that a long line is cut at the same place with and without them.
+  const text = line.replace(colorCode, '').replace(processLabel, '');
   // Half of a secret could not be masked later.
-  const start = line.length > maxLineLength ? maskSecrets(line).slice(0, maxLineLength) : line;
-  return start.replace(colorCode, '').replace(processLabel, '').trimEnd();
+  return (text.length > maxLineLength ? maskSecrets(text).slice(0, maxLineLength) : text).trimEnd();
 }
 
 const nodeVersion = /^Node\.js v\d+\.\d+\.\d+\S*$/;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Op } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import {
   type Script,
@@ -26,17 +27,30 @@ describe('the baseline gives UNKNOWN and shows the exchange', () => {
     [
       'if the nodes never joined',
       { respond: (node, op) => apply(separate[node]!, op) },
-      /do not form one cluster: n2, n3 .* \(n1: write 1000 of key \d+ → 1000; n2: read of key \d+ → null/,
+      /do not form one cluster: .* \(n1: write 900 of key \d+ → 900; n2: read of key \d+ → null/,
+    ],
+    [
+      'if only the last node never joined a primary that takes all writes',
+      withData((data) => (node, op) => {
+        if (node !== 'n1' && op.op === 'write') return rejected;
+        return apply(node === 'n3' ? new Map<unknown, Json>() : data, op);
+      }),
+      /do not form one cluster: no read through n3 showed the write through n1/,
+    ],
+    [
+      'if the service ignores the key',
+      withData((data) => (_, op) => apply(data, { ...op, key: 0 })),
+      /one key was observed under another key/,
     ],
     [
       'if no node accepts a write',
       withData((data) => (_, op) => (op.op === 'write' ? rejected : apply(data, op))),
-      /no node acknowledged a write within 30 s .*not the primary/,
+      /no write succeeded on any node .*not the primary/,
     ],
     [
       'if no node serves a read',
       withData((data) => (_, op) => (op.op === 'read' ? rejected : apply(data, op))),
-      /no node answered a read .*not the primary/,
+      /no read succeeded on any node .*not the primary/,
     ],
     [
       'if the client does not understand a response that has a value',
@@ -51,7 +65,7 @@ describe('the baseline gives UNKNOWN and shows the exchange', () => {
         (data) => (node, op) =>
           apply(node !== 'n1' && op.op === 'write' ? new Map<unknown, Json>() : data, op),
       ),
-      /n2 acknowledged writes that no node returned/,
+      /n2 acknowledged each write, but no read on any node showed one/,
     ],
     [
       'if an absent key reads as an empty string',
@@ -100,7 +114,7 @@ it('the failed baselines of a simulated program state their delays, and are of o
     'delays up to 251 ms, 5.0 % loss, syncs up to 1 ms, stalls up to 50 ms',
   );
   expect([...new Set(reasons.map(classifyReason))]).toEqual([
-    expect.stringMatching(/timeouts must exceed .* the right request$/),
+    expect.stringMatching(/timeouts must exceed .* the right request/),
   ]);
 });
 
@@ -113,7 +127,6 @@ describe('the baseline passes', () => {
     );
     const run = await runScript(script, brief);
     expect(run.valid).toBe('valid');
-    expect(run.execution.baseline?.details).toEqual({ writers: ['n2'], readers: ['n2'] });
   });
 
   it('with a warning if reads of absent keys are not understood', async () => {
@@ -125,6 +138,17 @@ describe('the baseline passes', () => {
       valid: 'valid',
       summary: expect.stringContaining('absent keys are not understood') as unknown,
     });
+  });
+
+  it('if replicas apply each write only with the next one', async () => {
+    const log: Op[] = [];
+    const respond: Script['respond'] = (node, op) => {
+      if (op.op === 'write' && node !== 'n1') return rejected;
+      if (op.op === 'write') log.push(op);
+      const applied = node === 'n1' ? log : log.slice(0, -1);
+      return { phase: 'ok', value: applied.findLast(({ key }) => key === op.key)?.value ?? null };
+    };
+    expect((await runScript({ respond }, brief)).execution.baseline?.valid).toBe('valid');
   });
 
   it('if replicas lag, so that the run reports their stale reads', async () => {

@@ -5,7 +5,7 @@ import { type Logs, readLogs } from '../logs/read.ts';
 import { unlessCrashed } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
 import type { FailedStart } from './start-check.ts';
-import { findUnusedKeys, OutageError } from '../clients/unused-keys.ts';
+import { OutageError } from '../clients/unused-keys.ts';
 import { createWorkers } from '../clients/workers.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { LogSamples } from '../standstill/log-onset.ts';
@@ -30,7 +30,7 @@ const minSearchTimeoutMs = 2000;
 
 /** Connects the clients to keys that are not in use. Disposing of `cleanup` disconnects them. */
 export async function connectClients(
-  { test, cluster, meter, logs }: Pick<StartedCluster, 'test' | 'cluster' | 'meter' | 'logs'>,
+  { test, cluster, meter, session, logs }: StartedCluster,
   cleanup: AsyncDisposableStack,
 ): Promise<Clients | Omit<FailedStart, 'baseline'>> {
   const { plan, system, clock } = test;
@@ -46,8 +46,8 @@ export async function connectClients(
   await earlyLogs.take();
 
   const isSimulated = getNodeKind(plan) !== 'real';
-  const search = findUnusedKeys({
-    ...clientOptions,
+  const search = session.findKeys({
+    cluster: reachable,
     timeoutMs: Math.max(timeoutMs, minSearchTimeoutMs),
     maxOutageMs: Math.max(getStandstillLimitMs(test), isSimulated ? defaultVirtualWaitMs : 0),
     workload: test.workload,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../api/plan/simulate.ts';
+import { simulate } from '../../api/evaluate/simulate.ts';
 import { planCommand } from '../../api/testing/plans.ts';
 import { getBundledParts } from '../../api/registry/parts.ts';
 import { findSeed } from '../../core/testing/find-seed.ts';

@@ -65,7 +65,6 @@ export async function readKeysOnEveryNode(
   const forEveryNode = new Deadline(clock, timeoutMs);
   const running = workers.nodes.filter((node) => node !== options.without);
   let thorough = new Set(running.slice(0, Math.max(maxNodes, plan.concurrency)));
-  let hadDeadlinePassed = false;
 
   const readRound = async ({ count: round, deadline }: Attempt): Promise<'pending' | null> => {
     // Reads of keys without a result continue for as long as they make progress.
@@ -96,11 +95,10 @@ export async function readKeysOnEveryNode(
     const isInterrupted = getNodeKind(test.plan) === 'real' && listener.signal?.aborted === true;
     const isDone =
       (thorough.size === 0 || forEveryNode.hasPassed()) && reading.unread().length === 0;
-    hadDeadlinePassed = deadline.hasPassed();
+    reading.mayBeOverloaded ||= deadline.hasPassed();
     return isDone || !options.retry || isInterrupted || earlyStop.violated() ? null : 'pending';
   };
   const pause = async ({ count: round, deadline }: Attempt): Promise<void> => {
-    reading.mayBeOverloaded ||= hadDeadlinePassed;
     const drainedNs = reading.unread().length > 0 ? await drainBacklog(context) : 0;
     if (!isReadback) deadline.postpone(drainedNs);
     await clock.sleep(Math.min(1000, 250 * round));
@@ -112,6 +110,7 @@ export async function readKeysOnEveryNode(
     pause,
     timeoutMs,
     retryMs: isReadback ? undefined : retryMs,
+    isCheap: true,
   });
   return reading.result();
 }

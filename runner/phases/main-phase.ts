@@ -20,7 +20,7 @@ import { judge } from '../findings/judge.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
 import { findStalledQuorum } from './outages/stalled-quorum.ts';
 import { getRestartTimeoutMs, getNodeKind } from '../../core/cluster/world-traits.ts';
-import { addEchoReads, createRunControl } from './run-control.ts';
+import { addEchoReads, createFreshReads, createRunControl } from './run-control.ts';
 import { hasQuiescence } from '../../core/cluster/cluster.ts';
 import { StandstillWatch, type WatchContext } from '../standstill/watch.ts';
 import { getRecoveryPolicy } from '../recovery-policy.ts';
@@ -52,7 +52,7 @@ export interface MainPhase {
  * it, then heals the faults.
  */
 export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
-  const { test, recorder, observer, workers, meter, earlyStop, listener } = context;
+  const { test, recorder, observer, meter, earlyStop, listener } = context;
   const { plan } = test;
   const formerLeader = findClientLeader(plan);
   if (formerLeader !== undefined) await moveClients(context, formerLeader);
@@ -104,8 +104,14 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
     return earlyStop.explainLostControl() ?? injecting;
   };
   const tracked = trackOperations(source, trackers);
-  const echoed = addEchoReads(context, run?.clients.wrap(tracked) ?? tracked);
-  const worked = workers.work(echoed, recorder).then(() => {
+  const gated = run?.clients.wrap(tracked) ?? tracked;
+  const isHeld = (): boolean => run?.clients.holds.at(-1)?.toMs === Infinity;
+  const { working, reading } = sendOperations(
+    context,
+    gated,
+    () => faults.isPartitioned() && !isHeld(),
+  );
+  const worked = working.then(() => {
     run?.progress.endWorkload();
     // Listed operations may be answered sooner than those of the record.
     return plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs();
@@ -115,6 +121,7 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
     worked,
     examined,
     examined.then(heal, heal),
+    reading,
   ]);
   // A second long wait, after healing, could not change the verdict.
   if (stalledQuorum !== undefined)
@@ -123,24 +130,27 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;
   const stall = trackers?.pace.stall;
   const holds = [...(run?.clients.holds ?? []), ...pauses].sort((a, b) => a.fromMs - b.fromMs);
-  return {
-    mainEndNs,
-    unissued,
-    holds,
-    unhealed,
-    stall,
-    stalledQuorum,
-    driver,
-    isDecided,
-    standstills,
-  };
+  const ending = { mainEndNs, unissued, holds, unhealed, isDecided };
+  return { ...ending, stall, stalledQuorum, driver, standstills };
+}
+
+/** Starts the workers, with the reads that dtest adds. The last fresh read may end after the workers. */
+function sendOperations(
+  context: RunContext,
+  source: WorkSource,
+  needsFreshReads: () => boolean,
+): Readonly<Record<'working' | 'reading', Promise<void>>> {
+  const echoed = addEchoReads(context, source);
+  const fresh = createFreshReads(context, echoed, needsFreshReads);
+  const working = context.workers.work(fresh ?? echoed, context.recorder);
+  return { working, reading: fresh?.run(working) ?? Promise.resolve() };
 }
 
 function getFaultLoopOptions(context: RunContext): Omit<FaultLoopOptions, 'signal'> {
   const { test, cluster, observer, recorder, listener, start, logSampler } = context;
   return {
     faults: test.plan.faults,
-    hasOpaqueNodes: test.plan.hasOpaqueNodes,
+    nodeKind: getNodeKind(test.plan),
     nemeses: start.nemeses,
     cluster,
     observer,

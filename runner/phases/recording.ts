@@ -19,7 +19,7 @@ import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { Waivers } from '../waivers.ts';
 
 /** A run whose operations, node statuses, processes and links are being recorded. */
-export interface Recording extends RunContext, Clients, Pick<StartedCluster, 'logs'> {
+export interface Recording extends RunContext, Clients, Pick<StartedCluster, 'session' | 'logs'> {
   readonly start: Start;
   readonly monitor: Monitor;
 }
@@ -69,7 +69,7 @@ export function startRecording(
   const logSampler =
     getNodeKind(test.plan) === 'real' ? new LogSampler(cluster.nodes, test) : undefined;
   const watched = { test, cluster, recorder, start, logSampler };
-  const monitor = monitorCluster(watched, ready.startupLogs, ready.logs);
+  const monitor = monitorCluster(watched, ready.startupLogs, ready.session.logs);
   cleanup.use(monitor);
   return { ...ready, recorder, observer, monitor, logSampler, waivers: new Waivers() };
 }

@@ -81,7 +81,7 @@ export async function resumeWorkload(
     !isReplay && tally.isComplete() && areNodesBack() && recorder.nowNs() >= startNs + minMs * 1e6;
 
   let overloadedTurns = 0;
-  const runTurn = async ({ deadline }: Attempt): Promise<'pending' | null> => {
+  const runTurn = async ({ deadline, isLook = false }: Attempt): Promise<'pending' | null> => {
     const turnStartNs = recorder.nowNs();
     endNs = turnStartNs + deadline.leftNs;
     const source = driver.resume(name, Math.min(endNs, turnStartNs + turnMs * 1e6));
@@ -101,6 +101,7 @@ export async function resumeWorkload(
     isFirstTurn = false;
     addToLimit(context, { tally, service }, startNs);
     if (isReplay || isDone()) return null;
+    if (isLook) return 'pending';
     // A custom generator may have ended, or have left the phase that had some kind of operation.
     const isFailing =
       tally.result(workers.nodes).failing.length > 0 || (hasSent && !areNodesBack());
@@ -122,6 +123,7 @@ export async function resumeWorkload(
       findMissing: runTurn,
       timeoutMs,
       retryMs,
+      isCheap: true,
       signal: earlyStop.signal,
     });
   }

@@ -2,6 +2,9 @@ import { historyOf } from '../../core/history/history.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
 import { ClientGate } from '../clients/client-gate.ts';
 import { defaultElectionMs } from '../../core/simulation/environment.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
+import { blocksPeers } from '../../core/faults/fault-evidence.ts';
+import { FreshReads } from '../clients/fresh-reads.ts';
 import { EchoReads } from '../clients/echo-reads.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { QuorumProgress } from '../faults/quorum-progress.ts';
@@ -68,5 +71,28 @@ export function addEchoReads({ test, workers }: RunContext, source: WorkSource):
     reads: listReads(workload.reads),
     nodeOf: (worker) => workers.nodeOf(worker),
     findRead: (update) => workload.finalReads?.(plan, historyOf(update))[0]?.op,
+  });
+}
+
+/** Creates the fresh reads of a run with partitions on real nodes, whose clients are each bound to one node. */
+export function createFreshReads(
+  { test, workers, recorder }: RunContext,
+  source: WorkSource,
+  isDue: () => boolean,
+): FreshReads | undefined {
+  const { plan, workload, system, clock, nemeses } = test;
+  const isNeeded =
+    getNodeKind(plan) === 'real' &&
+    system.traits?.asksAllNodes !== true &&
+    plan.faults.some(({ kind }) => blocksPeers(nemeses, kind));
+  if (!isNeeded) return undefined;
+  return new FreshReads(source, {
+    clock,
+    nowNs: recorder.nowNs,
+    nodes: workers.nodes,
+    reads: listReads(workload.reads),
+    isDue,
+    findRead: (update) => workload.finalReads?.(plan, historyOf(update))[0]?.op,
+    send: (node, op) => workers.sendBeside(node, op, recorder),
   });
 }

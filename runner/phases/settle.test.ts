@@ -66,7 +66,7 @@ describe.each(Object.entries(folds))('the workload %s', (workload, fold) => {
   it('suggests no longer deadline if the guarantee is not eventual', async () => {
     const { valid, reason } = await run((node) => (node === 'n2' ? Infinity : 0), {
       ...weak,
-      staleReads: 'convict',
+      staleReads: 'forbid',
       settle: '3s',
     });
     expect([valid, reason]).toEqual(['invalid', expect.not.stringContaining('--settle')]);

@@ -1,11 +1,16 @@
-import type { Key, Op, OpEvent, Outcome } from '../../core/history/event.ts';
+import type { Op, OpEvent, Outcome } from '../../core/history/event.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { isError } from '../../core/history/reason.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
-import type { SmokeClient, SmokeSession, SmokeTest } from '../../core/workload/smoke-test.ts';
+import type {
+  SmokeClient,
+  SmokeProblem,
+  SmokeSession,
+  SmokeTest,
+} from '../../core/workload/smoke-test.ts';
+import { shiftKey } from '../clients/unused-keys.ts';
 import { type WorkersOptions, createWorkers } from '../clients/workers.ts';
 import { createRecorder, noSink } from '../recorder.ts';
-import type { Exchange, Problem } from './baseline-probes.ts';
 
 export interface SmokeOptions extends Omit<WorkersOptions, 'concurrency' | 'guarded' | 'firstKey'> {
   /** The start of a range of unused keys. */
@@ -17,6 +22,18 @@ export interface SmokeOptions extends Omit<WorkersOptions, 'concurrency' | 'guar
 
 export interface NodeClient extends SmokeClient {
   readonly node: NodeId;
+}
+
+/** One operation of a smoke test, with its outcome. */
+export interface Exchange {
+  readonly node: NodeId;
+  readonly op: Op;
+  readonly outcome: Outcome;
+}
+
+/** The reason why a smoke test failed. */
+export interface Problem extends SmokeProblem {
+  readonly exchanges: readonly Exchange[];
 }
 
 interface SmokeExchange extends Exchange {
@@ -73,6 +90,12 @@ function describeKind({ op, outcome, isRival }: SmokeExchange): string {
   return JSON.stringify([op.op, isRival, outcome.phase, text.replaceAll(/(?<!^\d*)\d+/g, '')]);
 }
 
+/** Describes an operation whose client recorded no raw request. */
+export function formatOperation({ op, key, value }: Op): string {
+  const argument = value === null ? '' : ` ${JSON.stringify(value)}`;
+  return `${op}${argument}${key === undefined ? '' : ` of key ${key}`}`;
+}
+
 export function openSmokeSession(options: SmokeOptions): OpenSession {
   const { firstKey, signal, onRetry, ...workerOptions } = options;
   const { system, cluster, clock } = options;
@@ -116,6 +139,9 @@ export function openSmokeSession(options: SmokeOptions): OpenSession {
     }
     return true;
   };
+  const usesKeys = (): boolean =>
+    system.driver.ignoresKeys === undefined ||
+    system.driver.ignoresKeys(events.map(({ op }) => op)) === false;
   const disconnect = async (): Promise<void> => workers[Symbol.asyncDispose]();
   return {
     events,
@@ -123,6 +149,7 @@ export function openSmokeSession(options: SmokeOptions): OpenSession {
     clients: workers.nodes.map((node, at) => ({
       node,
       events,
+      usesKeys,
       send: (op) => sendAs(at, op),
       sendAsRival: (op) => sendAs(nodes + at, op),
     })),
@@ -138,14 +165,8 @@ export function openSmokeSession(options: SmokeOptions): OpenSession {
       return repeat(attempt, Math.max(deadlineMs, minMs), nodes);
     },
     poll: (attempt, deadlineMs) => repeat(attempt, deadlineMs, 1),
-    usesKeys: () =>
-      system.driver.ignoresKeys === undefined ||
-      system.driver.ignoresKeys(events.map(({ op }) => op)) === false,
+    usesKeys,
     disconnect,
     [Symbol.asyncDispose]: disconnect,
   };
-}
-
-function shiftKey(key: Key, firstKey: number): Key {
-  return typeof key === 'number' ? firstKey + key : `${firstKey}-${key}`;
 }

@@ -16,8 +16,9 @@ import { mayHaveOneObject } from '../test.ts';
 import { findExits } from '../monitor.ts';
 import { placeNodes } from '../distances.ts';
 import type { JudgedCrash } from '../verdict/crashes.ts';
+import { assertUpdatesHaveKeys } from '../clients/unused-keys.ts';
 import { runPreflight } from '../faults/check-faults.ts';
-import type { Exchange } from './baseline-probes.ts';
+import type { Exchange } from './smoke-test.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
 
 /** A start after which clients can begin. */
@@ -46,6 +47,8 @@ export interface FailedStart {
 export async function checkStart(context: ClusterContext): Promise<Start | FailedStart> {
   const { test, cluster, listener } = context;
   const { plan, system, workload } = test;
+  // A saved plan may meet another file than the one that it was made for.
+  assertUpdatesHaveKeys(system, plan.world, workload);
   const checking = checkReadiness(context);
   let { nemeses } = test;
   if (worldTraits[cluster.world].hasRealProcesses) {
@@ -56,7 +59,8 @@ export async function checkStart(context: ClusterContext): Promise<Start | Faile
   const { notReady, baseline, ...learned } = await checking;
   const { baselineEvents = [], baselineSuccesses = [], presumesStandbys = false } = learned;
   if (notReady !== null) {
-    const { interruptedStart, nodes } = cluster;
+    const { nodes } = cluster;
+    const interruptedStart = cluster.programs?.interruptedStart;
     const crashes = (await findExits(test, nodes)).map((crash) =>
       interruptedStart !== undefined && crash.node === nodes[0]?.id
         ? { ...crash, interruptedStart }
@@ -68,6 +72,8 @@ export async function checkStart(context: ClusterContext): Promise<Start | Faile
     return { notReady, baseline, crashes, logEnds };
   }
 
+  // A client of functions shows whether it uses keys only once the baseline has called them.
+  assertUpdatesHaveKeys(system, plan.world, workload);
   // A power failure should hit what clients wrote, not the installation.
   for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
   const distances = plan.geography && (await placeNodes(cluster, plan.geography, listener));
@@ -126,15 +132,16 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
     if (hasViolation()) return { notReady: 'the cluster never became ready' };
     if (listener.signal?.aborted === true || error instanceof UnsupportedUse) throw error;
     const hasExited = findExitAtStart(error) !== undefined;
-    if (getSimulatorLimits(cluster.collectFacts?.()).simulatorGaps !== undefined) {
+    if (getSimulatorLimits(cluster.programs?.collectFacts()).simulatorGaps !== undefined) {
       const notReady = hasExited ? 'a node exited' : messageOf(error);
       return { notReady, baseline: createNotReadyVerdict(notReady, test) };
     }
-    if (cluster.interruptedStart !== undefined) {
+    const interruptedStart = cluster.programs?.interruptedStart;
+    if (interruptedStart !== undefined) {
       // An exit at a first start is usually a mistake in the command. After a crash, it is a finding.
       if (hasExited && !(await cluster.nodes[0]?.isRunning()))
-        return { notReady: `a node did not start after ${cluster.interruptedStart}` };
-      if (error instanceof Error) error.message += `; before that, ${cluster.interruptedStart}`;
+        return { notReady: `a node did not start after ${interruptedStart}` };
+      if (error instanceof Error) error.message += `; before that, ${interruptedStart}`;
     }
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message, test) };

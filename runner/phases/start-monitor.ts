@@ -1,5 +1,5 @@
 import type { Clock } from '../../core/time/clock.ts';
-import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import { type Cluster, type Node, isContainer } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { removeTimeLabel } from '../logs/line-times.ts';
@@ -75,7 +75,8 @@ export async function quoteFailedMembers({ nodes, services = [] }: Cluster): Pro
   }
   for (const node of nodes) {
     const id = `${node.id}, which its restart policy has started again,`;
-    if ((await node.hasRetriedStart?.()) === true) failed.push({ id, logs: () => node.logs() });
+    if (isContainer(node) && (await node.hasRetriedStart()))
+      failed.push({ id, logs: () => node.logs() });
   }
   return quoteLogEnds(failed);
 }

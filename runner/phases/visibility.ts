@@ -2,8 +2,7 @@
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { type Topology, listRoles } from '../../core/system/roles.ts';
 import type { SentUpdate, Visibility, VisibilityTest } from '../../core/workload/smoke-test.ts';
-import type { Exchange } from './baseline-probes.ts';
-import type { NodeClient, OpenSession } from './smoke-test.ts';
+import type { Exchange, NodeClient, OpenSession } from './smoke-test.ts';
 
 /** What became of an update through one node. */
 export type Propagation = { readonly writer: NodeId; readonly exchanges: readonly Exchange[] } & (
@@ -29,7 +28,7 @@ const lostAfterMs = 5000;
 
 /**
  * Sends an update through each node, and waits up to `lagMs` for it on the next node that serves
- * lookups, so that the nodes form a ring. Stops at the first update that is lost, or that is not
+ * lookups, so that the nodes form a ring. An exact lookup goes to every node. Stops at the first update that is lost, or that is not
  * shared after a wait.
  */
 export async function traceUpdates(
@@ -69,25 +68,31 @@ async function traceUpdate(
       const found = await sent.lookUp(client);
       if (found === 'missing')
         miss = session.exchanges.filter(({ op }) => op.op === test.lookup).slice(-1);
+      if (found === 'missing' && lagMs > 0) await sent.push?.();
       await sent.renew?.();
       return found;
     },
   };
+  let shared: Propagation | undefined;
   try {
     for (const client of ring) {
       const first = await update.lookUp(client);
       if (first === 'refused') continue;
       const later = first === 'missing' && lagMs > 0 && client !== writer;
       const found = later ? await waitForUpdate(update, session, [client], lagMs) : first;
-      if (found === 'visible') return { ...common, kind: 'shared', reader: client.node };
+      if (found === 'visible') {
+        shared ??= { ...common, kind: 'shared', reader: client.node };
+        if (sent.isExact === true) continue;
+      }
       if (found !== 'missing') break;
       const missed = { ...common, exchanges: [...common.exchanges, ...miss] };
-      const anywhere = await waitForUpdate(update, session, ring.toReversed(), lostAfterMs);
+      const deadlineMs = later ? lostAfterMs : Math.max(lostAfterMs, lagMs);
+      const anywhere = await waitForUpdate(update, session, ring.toReversed(), deadlineMs);
       if (anywhere !== 'visible')
         return { ...missed, kind: anywhere === 'missing' ? 'lost' : 'inconclusive' };
       return { ...missed, kind: client === writer ? 'shared' : 'unshared', reader: client.node };
     }
-    return { ...common, kind: 'inconclusive' };
+    return shared ?? { ...common, kind: 'inconclusive' };
   } finally {
     await sent.undo?.();
   }

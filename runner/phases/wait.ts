@@ -42,6 +42,8 @@ export interface Attempt {
   /** 1 for the first attempt. */
   readonly count: number;
   readonly deadline: Deadline;
+  /** Set during a pause of the long wait, where it only dates the end of an outage. */
+  readonly isLook?: boolean;
 }
 
 /** Something that a healed cluster must achieve. */
@@ -62,11 +64,14 @@ export interface Step<Missing> {
    * this much time after each of its pauses.
    */
   readonly retryMs?: number | undefined;
-  /** Whether an attempt costs so little that the step can also look during those pauses. Default: false. */
+  /** Whether an attempt can cost so little that the step can also look during those pauses. Default: false. */
   readonly isCheap?: boolean;
   /** Ends the wait after the current attempt. */
   readonly signal?: AbortSignal | undefined;
 }
+
+/** The time of a look, in which a few operations show whether an outage goes on. */
+const lookMs = 250;
 
 export type WaitContext = Pick<RunContext, 'test' | 'recorder' | 'longWait' | 'recoveryTimer'>;
 
@@ -84,9 +89,13 @@ export async function waitForStep<Missing>(
   const { pause, timeoutMs = recoveryStepMs, retryMs, signal } = step;
   const deadline = new Deadline(clock, timeoutMs);
   let missingSinceNs: number | undefined;
-  const attempt = async (count: number): Promise<Missing | null> => {
+  const attempt = async (count: number, isLook = false): Promise<Missing | null> => {
     const startNs = recorder.nowNs();
-    const missing = await step.findMissing({ count, deadline });
+    const missing = await step.findMissing({
+      count,
+      deadline: isLook ? new Deadline(clock, lookMs) : deadline,
+      isLook,
+    });
     if (missing === null || signal?.aborted === true) return missing;
     const shortfall = recoveryTimer && step.toShortfall?.(missing);
     if (shortfall === undefined) missingSinceNs = undefined;
@@ -98,7 +107,7 @@ export async function waitForStep<Missing>(
     const missing = await attempt(count);
     if (missing === null || signal?.aborted === true) return missing;
     if (deadline.hasPassed()) {
-      const hasRecovered = async (): Promise<boolean> => (await attempt(count)) === null;
+      const hasRecovered = async (): Promise<boolean> => (await attempt(count, true)) === null;
       const look = step.isCheap === true ? hasRecovered : undefined;
       if (retryMs === undefined || (await longWait?.extend(look)) !== true) return missing;
       deadline.renew(retryMs);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../api/plan/simulate.ts';
+import { simulate } from '../../api/evaluate/simulate.ts';
 import { planBundled } from '../../api/testing/plans.ts';
 import type { HistoryEvent } from '../../core/history/event.ts';
 import { createExplicitPlan } from './explicit-plan.ts';

@@ -1,4 +1,4 @@
-import { assert, array, asyncProperty, integer, uniqueArray } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ddmin } from './ddmin.ts';
 
@@ -10,12 +10,14 @@ const holdsAGroup =
   (left: readonly number[]): Promise<boolean> =>
     Promise.resolve(groups.some((group) => group.every((item) => left.includes(item))));
 
-const items = uniqueArray(integer({ min: 0, max: 20 }), { maxLength: 12 });
-const groupsOf = array(array(integer({ min: 0, max: 20 }), { maxLength: 4 }), { maxLength: 4 });
+const items = fc.uniqueArray(fc.integer({ min: 0, max: 20 }), { maxLength: 12 });
+const groupsOf = fc.array(fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 4 }), {
+  maxLength: 4,
+});
 
 describe('ddmin', () => {
   it('leaves a list from which no single item can be removed', async () => {
-    const property = asyncProperty(items, groupsOf, async (list, groups) => {
+    const property = fc.property(items, groupsOf, async (list, groups) => {
       const fails = holdsAGroup([...groups, list]);
       const left = await ddmin(list, fails);
       expect(await fails(left)).toBe(true);
@@ -24,25 +26,25 @@ describe('ddmin', () => {
         expect(await fails(left.filter((other) => other !== item))).toBe(false);
       }
     });
-    await assert(property);
+    await fc.assert(property);
   });
 
   it('finds the smallest sublist if only one group matters', async () => {
-    const property = asyncProperty(items, async (list) => {
+    const property = fc.property(items, async (list) => {
       const group = list.filter((item) => item % 3 === 0);
       expect(await ddmin(list, holdsAGroup([group]))).toEqual(smallest(list, group));
     });
-    await assert(property);
+    await fc.assert(property);
   });
 
   it('runs at most n² + 3n tests, and 2n if every test fails', async () => {
-    const property = asyncProperty(items, groupsOf, async (list, groups) => {
+    const property = fc.property(items, groupsOf, async (list, groups) => {
       const fails = holdsAGroup([...groups, list]);
       let asked = 0;
       await ddmin(list, (left) => (asked++, fails(left)));
       expect(asked).toBeLessThanOrEqual(list.length ** 2 + 3 * list.length);
     });
-    await assert(property);
+    await fc.assert(property);
     let asked = 0;
     const list = Array.from({ length: 1000 }, (_, at) => at);
     expect(await ddmin(list, () => Promise.resolve(++asked < 0))).toEqual(list);

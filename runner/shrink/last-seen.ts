@@ -13,53 +13,59 @@ export function findVisibilityBounds(
   operations: readonly Operation[],
 ): (writer: Operation) => number {
   if (!operations.every(({ invoke }) => registerOps.has(invoke.op))) return () => Infinity;
-  const byKey = Map.groupBy(operations.filter(isOver), ({ invoke }) => invoke.key);
-  const writers = new Map([...byKey].map(([key, own]) => [key, withSoonest(own)]));
+  const byKey = Map.groupBy(operations.filter(isAcknowledgedUpdate), ({ invoke }) => invoke.key);
+  const suffixesByKey = new Map([...byKey].map(([key, updates]) => [key, listSuffixes(updates)]));
   return (writer) => {
-    const over = writer.complete?.phase === 'ok' ? writer.complete.index : Infinity;
-    const later = firstAfter(writers.get(writer.invoke.key) ?? [], over);
-    const own = valueOf(writer);
-    return later?.soonest.find(({ value }) => value !== own)?.end ?? Infinity;
+    const completedAt = writer.complete?.phase === 'ok' ? writer.complete.index : Infinity;
+    const later = findSuffixAfter(suffixesByKey.get(writer.invoke.key) ?? [], completedAt);
+    const written = formatWrittenValue(writer);
+    return later?.firstCompletions.find(({ value }) => value !== written)?.completedAt ?? Infinity;
   };
 }
 
-interface Written {
+interface Completion {
   readonly value: string;
-  readonly end: number;
+  readonly completedAt: number;
 }
 
-interface Writer {
-  readonly begin: number;
-  /**
-   * Among this write and all later ones: the first to complete, and the first with another value.
-   */
-  readonly soonest: readonly Written[];
+/** The updates of a key that were invoked at or after an event. */
+interface Suffix {
+  readonly invokedAt: number;
+  /** The first of them to complete, and the first with another value. One of these overwrites any value. */
+  readonly firstCompletions: readonly Completion[];
 }
 
-function isOver({ invoke, complete }: Operation): boolean {
+function isAcknowledgedUpdate({ invoke, complete }: Operation): boolean {
   return invoke.op !== 'read' && complete?.phase === 'ok';
 }
 
-/** Operations come in order of invocation. */
-function withSoonest(operations: readonly Operation[]): readonly Writer[] {
-  let soonest: readonly Written[] = [];
-  const writers: Writer[] = [];
-  for (const each of operations.toReversed()) {
-    const own = { value: valueOf(each), end: each.complete?.index ?? Infinity };
-    const [first, ...others] = [own, ...soonest].sort((one, other) => one.end - other.end);
-    const second = others.find(({ value }) => value !== first?.value);
-    soonest = [...(first === undefined ? [] : [first]), ...(second === undefined ? [] : [second])];
-    writers.push({ begin: each.invoke.index, soonest });
+/** Returns the suffix that begins with each update. The updates come in order of invocation. */
+function listSuffixes(updates: readonly Operation[]): readonly Suffix[] {
+  let firstCompletions: readonly Completion[] = [];
+  const suffixes: Suffix[] = [];
+  for (const update of updates.toReversed()) {
+    const own = {
+      value: formatWrittenValue(update),
+      completedAt: update.complete?.index ?? Infinity,
+    };
+    const [first = own, ...others] = [own, ...firstCompletions].sort(
+      (one, other) => one.completedAt - other.completedAt,
+    );
+    const different = others.find(({ value }) => value !== first.value);
+    firstCompletions = different === undefined ? [first] : [first, different];
+    suffixes.push({ invokedAt: update.invoke.index, firstCompletions });
   }
-  return writers.reverse();
+  return suffixes.reverse();
 }
 
-function firstAfter(writers: readonly Writer[], event: number): Writer | undefined {
-  return writers[findPartitionPoint(writers.length, (at) => (writers[at]?.begin ?? 0) <= event)];
+function findSuffixAfter(suffixes: readonly Suffix[], event: number): Suffix | undefined {
+  return suffixes[
+    findPartitionPoint(suffixes.length, (at) => (suffixes[at]?.invokedAt ?? 0) <= event)
+  ];
 }
 
 /** Returns the register's value after the operation. */
-function valueOf({ invoke: { op, value } }: Operation): string {
+function formatWrittenValue({ invoke: { op, value } }: Operation): string {
   const written: Json =
     op === 'cas' && Array.isArray(value) ? ((value as readonly Json[])[1] ?? null) : value;
   return JSON.stringify(written);

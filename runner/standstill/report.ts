@@ -7,7 +7,7 @@ import { isError } from '../../core/history/reason.ts';
 import type { StandstillEvidence } from '../../core/verdict/finding.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
 import type { FinalLogs } from '../logs/read.ts';
-import { type Exchange, formatOperation } from '../phases/baseline-probes.ts';
+import { type Exchange, formatOperation } from '../phases/smoke-test.ts';
 import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { type LogSamples, findLogOnset } from './log-onset.ts';
 import type { Standstill } from './service-tracker.ts';

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { OpEvent } from '../../core/history/event.ts';
+import { listOperationEvidence } from './evidence.ts';
 import { historyOf } from '../../core/history/history.ts';
 import { listRoles } from '../../core/system/roles.ts';
 import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
@@ -14,7 +15,7 @@ import { computeRunStats } from './stats.ts';
 
 type Change = Partial<
   Execution &
-    Pick<RunFacts, 'plan' | 'faults' | 'historyVerdict' | 'logVerdicts'> &
+    Pick<RunFacts, 'plan' | 'faults' | 'historyVerdict' | 'logVerdicts' | 'obligations'> &
     Pick<RunFacts['circumstances'], 'windows'>
 >;
 
@@ -34,6 +35,7 @@ function createHistory(...operations: readonly Partial<OpEvent>[]) {
 }
 
 const part = (valid: Validity) => ({ checker: 'example', valid, summary: valid });
+const open = { name: 'example', isRequired: true, exercised: 0 };
 const write = { op: 'write' };
 const failed = finishPhase('it failed');
 const simulated = { ...calmPlan, world: 'sim' } as const;
@@ -44,6 +46,7 @@ function decideAfter({
   historyVerdict = part('valid'),
   logVerdicts = [],
   windows = [],
+  obligations = [],
   ...seen
 }: Change) {
   const execution = { ...emptyExecution, history: createHistory(write, {}), ...seen };
@@ -57,6 +60,7 @@ function decideAfter({
     logVerdicts,
     execution,
     stats,
+    obligations: [...obligations, ...listOperationEvidence(stats, execution)],
     reads: undefined,
   });
 }
@@ -112,6 +116,10 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
   'every-phase-finished': ['unknown', { phases: { ...everyPhasePassed, resume: unfinished } }],
   'cluster-recovered': ['unknown', { phases: { ...everyPhasePassed, healing: failed } }],
   'every-operation-succeeded': ['unknown', { history: createHistory(write, { phase: 'info' }) }],
+  'reads-were-understood': [
+    'unknown',
+    { history: createHistory(write, {}, { phase: 'fail', isUnparsed: true }) },
+  ],
   'served-between-faults': ['unknown', { stall: 'it made no progress' }],
   'standby-took-over': [
     'unknown',
@@ -138,13 +146,11 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
       },
     },
   ],
-  'faults-had-effect': [
-    'unknown',
-    { faults: [{ fault: 'kill', injected: 1, bit: 0, failed: 0, effects: {} }] },
-  ],
+  'faults-had-effect': ['unknown', { obligations: [{ ...open, kind: 'fault' }] }],
+  'everything-was-tried': ['unknown', { obligations: [{ ...open, kind: 'size' }] }],
   'power-loss-reached-data': ['unknown', { facts: { sparedFilesInUse: ['/tmp/db'] } }],
   'written-keys-were-read': ['unknown', { phases: { ...everyPhasePassed, finalReads: failed } }],
-  'logs-were-read': ['unknown', { logs: { gaps: ['it was deleted'], warnings: [] } }],
+  'logs-were-read': ['unknown', { logs: { gaps: ['it was deleted'], matched: [] } }],
 };
 const ids = runConditions.map(({ id }) => id);
 

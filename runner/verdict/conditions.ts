@@ -5,6 +5,7 @@ import {
   decide,
   requireEvidence,
 } from '../../core/verdict/decision.ts';
+import { type RecordEntry, requireRecord } from '../../core/verdict/obligations.ts';
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
@@ -21,8 +22,9 @@ import { checkDisruptionBudgets } from './disruption-budgets.ts';
 import { checkShutdowns } from './endless-shutdowns.ts';
 import { checkDataLoss } from './data-loss.ts';
 import { checkExceptions } from './exceptions.ts';
-import { explainIneffectiveFaults, summarizeEffectiveFaults } from './ineffective-faults.ts';
+import { summarizeEffectiveFaults } from './ineffective-faults.ts';
 import { checkServiceExits, isLateJob } from './service-exits.ts';
+import { checkUnparsedReads } from './unparsed-reads.ts';
 import { checkLiveness } from './liveness.ts';
 import {
   applySimulatorLimits,
@@ -56,6 +58,7 @@ export interface RunFacts extends Pick<Results, 'faults' | 'stats'> {
   readonly nemeses: FaultKinds;
   readonly execution: Execution;
   readonly circumstances: Circumstances;
+  readonly obligations: readonly RecordEntry[];
   /** The verdict of the workload's checker on the history. */
   readonly historyVerdict: Verdict;
   /** A time by which the history was already invalid, if that matters and is known. */
@@ -131,13 +134,14 @@ export const runConditions: readonly RunCondition[] = [
   requireEvidence('cluster-recovered', ({ plan, execution }) =>
     unlessViolation(plan, execution.phases.healing),
   ),
-  allowChance(requireEvidence('every-operation-succeeded', findOperationsWithoutSuccess)),
+  allowChance(requireRecord('every-operation-succeeded', ['operation'])),
   requireEvidence('served-between-faults', ({ execution: { stall } }) =>
     stall === undefined ? [] : [stall],
   ),
   requireEvidence('standby-took-over', ({ execution }) =>
     describeUnprovenStandbys(execution.standbyRoles ?? [], execution.statusSamples),
   ),
+  defineCheck('reads-were-understood', ({ execution }) => checkUnparsedReads(execution.history)),
   allowChance(requireEvidence('reads-saw-writes', findBlindReads)),
   requireEvidence('links-were-counted', ({ execution: { links } }) =>
     links?.error === undefined ? [] : [`the traffic could not be counted: ${links.error}`],
@@ -147,11 +151,8 @@ export const runConditions: readonly RunCondition[] = [
     ({ plan, execution: { history, cutShort, mainEndNs } }) =>
       findDeviations({ plan, history }, cutShort === null ? Infinity : mainEndNs),
   ),
-  allowChance(
-    requireEvidence('faults-had-effect', ({ plan, faults, execution, nemeses }) =>
-      explainIneffectiveFaults(plan, faults, execution, nemeses),
-    ),
-  ),
+  allowChance(requireRecord('faults-had-effect', ['fault'])),
+  allowChance(requireRecord('everything-was-tried', ['declaration', 'size'])),
   requireEvidence('power-loss-reached-data', ({ execution }) => findSparedData(execution)),
   requireEvidence('written-keys-were-read', ({ plan, execution }) =>
     unlessViolation(plan, execution.phases.finalReads),
@@ -298,19 +299,6 @@ function checkInvariants({ execution: { invariantViolations } }: RunFacts): Verd
     summary: `${labelInvariant(invariant)} did not hold${where} after ${(timeNs / 1e9).toFixed(3)} s: ${summary}`,
     details: { breaches: invariantViolations.map((brokenInvariant) => ({ ...brokenInvariant })) },
   };
-}
-
-function findOperationsWithoutSuccess({ stats, execution }: RunFacts): string[] {
-  const kinds = Object.entries(stats.byOp);
-  if (kinds.length === 0) return ['no operation was executed'];
-  const failed = kinds.filter(([, { ok }]) => ok === 0);
-  if (failed.length === 0) return [];
-  return [
-    ...failed.map(
-      ([op, { fail, info }]) => `no ${op} ever succeeded (${fail} failed, ${info} unknown)`,
-    ),
-    ...describeCommonestError(execution, new Set(failed.map(([op]) => op))),
-  ];
 }
 
 function findBlindReads({ stats, execution, reads }: RunFacts): string[] {

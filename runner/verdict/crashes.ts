@@ -32,11 +32,7 @@ import {
 import { type LineOrigin, describeOrigin } from '../logs/line-times.ts';
 import { type IncarnationSpan, hasStarted } from './incarnation-spans.ts';
 import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
-import {
-  findCrashingFunction,
-  findFormerCrashingFunction,
-  findThrowingFunction,
-} from '../logs/stacks.ts';
+import { findCrashingFunction, findThrowingFunction } from '../logs/stacks.ts';
 
 /** A node's process ended without being killed, or its log shows an uncaught exception. */
 export interface Crash {
@@ -349,7 +345,7 @@ function toFinding({ judgment, seen, ...crash }: JudgedCrash): RunFinding {
   };
 }
 
-type CrashSignature = Pick<RunFinding, 'cause' | 'formerCause' | 'isUnnamed' | 'unreadSignal'>;
+type CrashSignature = Pick<RunFinding, 'cause' | 'isUnnamed' | 'unreadSignal'>;
 
 /** Returns what is the same for all crashes with one cause. */
 function classifyCrash(crash: Crash): CrashSignature {
@@ -373,10 +369,7 @@ function classifyCrash(crash: Crash): CrashSignature {
       ...(signal !== undefined && stack.length === 0 && { unreadSignal: signal }),
     };
   }
-  const byStack = signatures.fatalSignal(signal, crashing);
-  const former = findFormerCrashingFunction(stack);
-  const formerCause = former === undefined ? byLog : signatures.fatalSignal(signal, former);
-  return { cause: byStack, ...(formerCause !== byStack && { formerCause }) };
+  return { cause: signatures.fatalSignal(signal, crashing) };
 }
 
 /** Says how a node ended, as in `exited with code 1`. */

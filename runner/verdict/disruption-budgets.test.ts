@@ -11,6 +11,7 @@ const evictAll = (refusedPods: number) =>
 
 it.each<[string, DisruptionBudget[], number, string | undefined]>([
   ['selects no pod', [stale], 0, 'invalid'],
+  ['selects the pods of another', [own, { ...own, name: 'twin' }], 3, 'invalid'],
   ['lets a majority go at once', [own], 1, 'unknown'],
   ['makes a majority wait', [own], 2, undefined],
   ['selects no pod, beside one that works', [stale, own], 2, undefined],
@@ -26,4 +27,10 @@ it('a budget is not judged without evictions, and its absence is only noted', ()
   expect(checkDisruptionBudgets([], evictAll(0), { nodes: 3 })).toBeNull();
   expect(describeMissingBudget([], evictAll(0))).toHaveLength(1);
   expect(describeMissingBudget([own], evictAll(0))).toEqual([]);
+});
+
+it('a budget may let unready pods go', () => {
+  const tally = { evictedPods: 3, refusedPods: 1, unreadyPods: 1 };
+  const windows = [{ targets: nodes, tally }] as unknown as FaultWindow[];
+  expect(checkDisruptionBudgets([own], windows, { nodes: 3 })).toBeNull();
 });

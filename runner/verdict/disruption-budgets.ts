@@ -2,6 +2,7 @@
 import type { DisruptionBudget } from '../../core/cluster/cluster.ts';
 import { type Topology, countMinority, listFailoverRoles } from '../../core/system/roles.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
+import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 
 const checker = 'disruption-budgets';
@@ -13,12 +14,20 @@ export function checkDisruptionBudgets(
   topology: Topology,
 ): Verdict | null {
   const evictions = windows.filter(({ tally }) => (tally?.evictedPods ?? 0) > 0);
+  const refused = windows.flatMap(({ tally, targets }) =>
+    (tally?.refusedPods ?? 0) > 0 ? targets : [],
+  );
+  for (const node of new Set(refused)) {
+    const names = budgets.filter(({ nodes }) => nodes.includes(node)).map(({ name }) => name);
+    if (names.length < 2) continue;
+    const summary = `the PodDisruptionBudgets ${names.join(' and ')} select the pod of ${node}, so Kubernetes refuses to evict it and every drain blocks; let only one select it`;
+    return { checker, valid: 'invalid', summary };
+  }
   // A chart may have a budget for a part that is turned off, and an operator may create a further one.
   const empty = budgets.find(({ selectsPods }) => !selectsPods);
   const isProtected = ({ targets }: FaultWindow): boolean =>
     budgets.some(({ nodes }) => targets.some((node) => nodes.includes(node)));
-  const wasRefused = windows.some(({ tally }) => (tally?.refusedPods ?? 0) > 0);
-  if (empty !== undefined && !wasRefused && !evictions.every(isProtected)) {
+  if (empty !== undefined && refused.length === 0 && !evictions.every(isProtected)) {
     const summary = `the PodDisruptionBudget ${empty.name} selects no pod, and no other protects the pods that were evicted; correct its selector`;
     return { checker, valid: 'invalid', summary };
   }
@@ -26,7 +35,11 @@ export function checkDisruptionBudgets(
     const budget = budgets.find(({ nodes }) => nodes.some((node) => quorum.nodes.includes(node)));
     const counts = evictions
       .filter(({ targets }) => targets.every((node) => quorum.nodes.includes(node)))
-      .map(({ targets, tally }) => targets.length - (tally?.refusedPods ?? 0));
+      // With `unhealthyPodEvictionPolicy: AlwaysAllow`, a correct budget lets every unready pod go.
+      .map(
+        ({ targets, tally }) =>
+          targets.length - (tally?.refusedPods ?? 0) - (tally?.unreadyPods ?? 0),
+      );
     const most = Math.max(0, ...counts);
     if (budget === undefined || most <= countMinority(quorum)) continue;
     // Nodes count as a quorum unless the system says otherwise, so this may be intended.
@@ -40,10 +53,15 @@ export function checkDisruptionBudgets(
 export function describeMissingBudget(
   budgets: readonly DisruptionBudget[] | undefined,
   windows: readonly FaultWindow[],
-): string[] {
+): RecordEntry[] {
   const hasEvicted = windows.some(({ tally }) => tally?.evictedPods !== undefined);
   const wasRefused = windows.some(({ tally }) => (tally?.refusedPods ?? 0) > 0);
   if (!hasEvicted || wasRefused || budgets?.some(({ nodes }) => nodes.length > 0) !== false)
     return [];
-  return ['a disruption budget (no PodDisruptionBudget of the manifest selects the nodes)'];
+  return [
+    createUntried(
+      'a disruption budget',
+      'no PodDisruptionBudget of the manifest selects the nodes',
+    ),
+  ];
 }

@@ -1,4 +1,5 @@
 import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Plan, Results, RunStats, RunWarning } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Settling } from '../phases/settle.ts';
@@ -13,7 +14,7 @@ import { computePeriods } from './periods.ts';
 import { removeEchoReads } from '../../core/history/echo-reads.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
-import { assessFaults } from './fault-effects.ts';
+import { type AssessmentOptions, type FaultAssessment, assessFaults } from './fault-effects.ts';
 import { findAnomalyBeforeGap } from './simulator-limits.ts';
 import { describeDivergence } from './divergence.ts';
 import type { NodeLog } from '../../checkers/log-patterns.ts';
@@ -24,7 +25,7 @@ import { warnOfIgnoredFields } from '../leader-reports/ignored-fields.ts';
 import { analyzeLogs } from '../logs/analyze.ts';
 
 export interface EvaluationContext
-  extends CheckContext, Partial<Omit<ExercisedOptions, 'assessment' | 'reads'>> {
+  extends CheckContext, Partial<Omit<ExercisedOptions, 'assessment' | 'reads' | 'stats'>> {
   readonly nemeses: Circumstances['nemeses'];
   /** Default: a system that declares nothing. */
   readonly system?: Circumstances['system'];
@@ -44,6 +45,7 @@ export async function evaluateRun(
     system = {},
     logs = [],
     unsupported = [],
+    asked = [],
     hasNoLeader,
     workload,
     ...context
@@ -53,15 +55,7 @@ export async function evaluateRun(
   const reads = workload?.reads;
   const progressNs = listProgressTimes(history, getVisibilityOptions(plan, workload, execution));
   const stats = computeStats(plan, execution, progressNs);
-  const kinds = new Set(plan.nemesis.map((name) => name.split(':')[0] ?? name));
-  const isSimulated = worldTraits[plan.world].hasVirtualTime;
-  const assessment = assessFaults(execution, {
-    nemeses,
-    kinds: [...kinds],
-    isSimulated,
-    reads,
-    progressNs,
-  });
+  const assessment = assessPlannedFaults(plan, execution, { nemeses, reads, progressNs });
   const { faults } = assessment;
   const historyVerdict = await checker.check(history, context);
   const anomalyNs =
@@ -75,20 +69,28 @@ export async function evaluateRun(
     { ...execution, ...circumstances },
   );
 
+  const exercised = summarizeExercised(plan, execution, {
+    nemeses,
+    assessment,
+    reads,
+    stats,
+    asked,
+    unsupported,
+    hasNoLeader,
+    workload,
+  });
   const facts = { plan, nemeses, execution, stats, faults, reads, historyVerdict, logVerdicts };
   const {
     verdict,
     findings,
     decidedBy = 'history-is-correct',
-  } = decideRun({ ...facts, circumstances, anomalyNs });
+  } = decideRun({ ...facts, circumstances, anomalyNs, obligations: exercised.obligations });
   const thresholds = plan.thresholds.map((text) => checkThreshold(parseThreshold(text), stats));
   const areThresholdsMet = thresholds.every(({ met }) => met);
   const warnings = [
     ...findings.flatMap(toWarning),
     ...logWarnings,
-    ...warnOfIgnoredFields(execution.statusSamples),
-    ...listDelayWarnings({ plan, history }),
-    ...(execution.logs?.warnings ?? []).map((summary) => ({ summary, log: [] })),
+    ...listWarnings(plan, execution),
   ];
   return {
     valid: verdict.valid,
@@ -101,20 +103,47 @@ export async function evaluateRun(
     ),
     verdict,
     faults,
-    exercised: summarizeExercised(plan, execution, {
-      nemeses,
-      assessment,
-      reads,
-      unsupported,
-      hasNoLeader,
-      workload,
-    }),
+    exercised,
     ...(findings.length === 0 ? {} : { findings }),
     ...(warnings.length === 0 ? {} : { warnings }),
     stats,
     thresholds,
     exitCode: exitCodeOf(verdict.valid, areThresholdsMet),
   };
+}
+
+function assessPlannedFaults(
+  plan: Plan,
+  execution: Execution,
+  options: Pick<AssessmentOptions, 'nemeses' | 'reads' | 'progressNs'>,
+): FaultAssessment {
+  return assessFaults(execution, {
+    ...options,
+    kinds: [...new Set(plan.nemesis.map((name) => name.split(':')[0] ?? name))],
+    isSimulated: worldTraits[plan.world].hasVirtualTime,
+    clientNodes: listNodesToAsk(plan, execution),
+  });
+}
+
+/**
+ * Returns undefined if requests prove nothing about a side: invariants see every node of a protocol, listed
+ * operations are what a replay repeats, and a load balancer chooses the nodes itself.
+ */
+function listNodesToAsk(plan: Plan, { clientNodes }: Execution): readonly NodeId[] | undefined {
+  const isExempt =
+    getNodeKind(plan) === 'protocol' || (plan.operations ?? plan.viaBalancer) !== undefined;
+  return isExempt ? undefined : clientNodes;
+}
+
+function listWarnings(
+  plan: Plan,
+  { history, statusSamples, logEnds = [] }: Execution,
+): RunWarning[] {
+  return [
+    ...warnOfIgnoredFields(statusSamples),
+    ...listDelayWarnings({ plan, history }),
+    ...logEnds.map((summary) => ({ summary, log: [] })),
+  ];
 }
 
 /** Programs that read `warnings` expect the excused findings there. */

@@ -3,7 +3,7 @@ import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/history/event
 import { historyOf } from '../../core/history/history.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
-import type { Exercised, Plan } from '../../core/run/run.ts';
+import type { Exercised, Plan, RunStats } from '../../core/run/run.ts';
 import { lock } from '../../workloads/lock.ts';
 import type { Execution } from '../execution.ts';
 import { calmPlan, emptyExecution, nemeses } from '../testing/finished-run.ts';
@@ -19,10 +19,17 @@ interface Scenario {
   readonly hasNoLeader?: boolean;
 }
 
+const stats = { byOp: { read: { ok: 1 } } } as unknown as RunStats;
+
 /** Only partitions are scheduled. */
 function summarize(steps: readonly Step[], scenario: Scenario = {}): Exercised {
   const { nemesis = ['partition'], leaders = [], hasNoLeader } = scenario;
-  const plan = { nodes: 3, nemesis, faults: [{ kind: 'partition' }] } as unknown as Plan;
+  const plan = {
+    world: 'local',
+    nodes: 3,
+    nemesis,
+    faults: [{ kind: 'partition' }],
+  } as unknown as Plan;
   const events = steps.map((step, index): HistoryEvent => ({ ...step, index, timeNs: index + 1 }));
   const statusSamples = leaders.map((id, term): StatusSample => ({
     timeNs: 100 * term,
@@ -36,6 +43,8 @@ function summarize(steps: readonly Step[], scenario: Scenario = {}): Exercised {
     assessment,
     reads: [],
     unsupported: [],
+    asked: [],
+    stats,
     hasNoLeader,
   });
 }
@@ -138,6 +147,8 @@ it.each([
       assessment: { faults: [], effective: [] },
       reads: [],
       unsupported: [],
+      asked: [],
+      stats,
       workload: lock,
     },
   );

@@ -2,7 +2,7 @@ import { isFaultEvent } from '../../core/history/event.ts';
 import type { History } from '../../core/history/history.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { listRoles } from '../../core/system/roles.ts';
-import type { Exercised, Plan } from '../../core/run/run.ts';
+import type { Exercised, Plan, RunStats } from '../../core/run/run.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import { listReads } from '../clients/operation-kinds.ts';
@@ -11,6 +11,15 @@ import type { IncarnationSpan } from './incarnation-spans.ts';
 import { findResponder, observeFailovers } from './failovers.ts';
 import { type FaultWindow, listFaultWindows } from '../faults/fault-windows.ts';
 import { findIdleNodes } from './idle-nodes.ts';
+import {
+  type Obligation,
+  type RecordEntry,
+  applyEvidence,
+  createUntried,
+  describeOpen,
+} from '../../core/verdict/obligations.ts';
+import { listDeclarationEvidence, listOperationEvidence, listSizeEvidence } from './evidence.ts';
+import { listFaultEvidence } from './ineffective-faults.ts';
 import { listUntried } from './untried.ts';
 import type { FaultAssessment } from './fault-effects.ts';
 
@@ -20,7 +29,10 @@ export interface ExercisedOptions {
   /** The workload's read operations, if they are not named `read`. */
   readonly reads: readonly string[] | undefined;
   /** What the system or the world ruled out before the run began. */
-  readonly unsupported: readonly string[];
+  readonly unsupported: readonly RecordEntry[];
+  /** What the user has asked for, beyond what every run owes. */
+  readonly asked: readonly Obligation[];
+  readonly stats: RunStats;
   /** Whether the system has no leader, and so no failover to test. Default: false. */
   readonly hasNoLeader?: boolean | undefined;
   readonly workload?: Workload | undefined;
@@ -30,8 +42,9 @@ export interface ExercisedOptions {
 export function summarizeExercised(
   plan: Plan,
   execution: Execution,
-  { nemeses, assessment, reads, unsupported, hasNoLeader = false, workload }: ExercisedOptions,
+  options: ExercisedOptions,
 ): Exercised {
+  const { nemeses, assessment, reads, unsupported, hasNoLeader = false, workload } = options;
   const { history, incarnations, crashes = [], recovery, kubeletRestarts } = execution;
   const { longestRecovery, waived = [] } = execution;
   const windows = listFaultWindows(history);
@@ -55,6 +68,16 @@ export function summarizeExercised(
     recovery,
     disruptionBudgets: execution.disruptionBudgets,
   });
+  const ofWorkload = workload?.listUntried?.(plan, history, outages) ?? [];
+  const obligations = applyEvidence(options.asked, [
+    ...listFaultEvidence({ plan, assessment, windows, execution, nemeses, asked: options.asked }),
+    ...untried,
+    ...ofWorkload.map((name) => createUntried(name)),
+    ...unsupported,
+    ...listOperationEvidence(options.stats, execution),
+    ...listSizeEvidence(plan, execution),
+    ...listDeclarationEvidence(execution),
+  ]);
   return {
     failovers,
     ...(failoverEvidence === undefined ? {} : { failoverEvidence }),
@@ -63,11 +86,8 @@ export function summarizeExercised(
     expectedExits: crashes.filter(({ judgment }) => judgment.status === 'excused').length,
     ...countSuccesses(history),
     idleNodes: findIdleNodes(history, listReads(reads)),
-    notTried: [
-      ...untried,
-      ...(workload?.listUntried?.(plan, history, outages) ?? []),
-      ...unsupported,
-    ],
+    obligations,
+    notTried: describeOpen(obligations),
     ...(longestRecovery && { longestRecovery }),
     ...(waived.length > 0 && { waived }),
   };

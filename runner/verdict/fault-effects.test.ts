@@ -65,7 +65,7 @@ const effects = (events: readonly HistoryEvent[], statusSamples: readonly Status
 describe('the effect of faults', () => {
   it('says that a fault without visible changes had no effect', () => {
     const effect = effects([...reads(), ...partitionEvents]);
-    expect(effect).toMatchObject({ injected: 1, bit: 0, failed: 0 });
+    expect(effect).toMatchObject({ injected: 1, effective: 0, failed: 0 });
   });
 
   it.each([
@@ -74,7 +74,7 @@ describe('the effect of faults', () => {
     [2, 0, 1],
   ])(
     'with %d strikes and %d dropped messages, credits an ambush with %d slow periods',
-    (struck, dropped, bit) => {
+    (struck, dropped, effective) => {
       const slow = reads((atMs) =>
         atMs > 6000 && atMs < 7000 ? { timeNs: atMs * 1e6 + 9e6 } : {},
       );
@@ -87,7 +87,7 @@ describe('the effect of faults', () => {
         { history: historyOf([...slow, ...ambush]), statusSamples: [] },
         { nemeses, kinds: ['ambush'], isSimulated: true },
       );
-      expect(faults).toMatchObject([{ injected: 1, bit }]);
+      expect(faults).toMatchObject([{ injected: 1, effective }]);
     },
   );
 
@@ -95,30 +95,30 @@ describe('the effect of faults', () => {
     [0, 'n2', 0],
     [0, 'n1', 1],
     [3, 'n2', 1],
-  ])('with a tally of %d on n1 and an error on %s counts %d effects', (count, node, bit) => {
+  ])('with a tally of %d on n1 and an error on %s counts %d effects', (count, node, effective) => {
     const value = { targets: ['n1'], seen: { tally: { troubledSyncs: count } } };
     const ops = reads((atMs) => (atMs === 6000 ? { phase: 'info', error: 'timeout' } : {}));
     const events = [
       ...ops.map((op) => ({ ...op, node })),
       ...partitionEvents.map((each) => ({ ...each, value })),
     ];
-    expect(effects(events)).toMatchObject({ bit });
+    expect(effects(events)).toMatchObject({ effective });
   });
 
   it('sees errors inside the window and none outside it', () => {
     const inside = reads((atMs) => (atMs === 6000 ? { phase: 'info', error: 'timeout' } : {}));
     expect(effects([...inside, ...partitionEvents])).toMatchObject({
-      bit: 1,
+      effective: 1,
       effects: { errors: 1 },
     });
     const outside = reads((atMs) => (atMs === 2000 ? { phase: 'info', error: 'timeout' } : {}));
-    expect(effects([...outside, ...partitionEvents])).toMatchObject({ bit: 0 });
+    expect(effects([...outside, ...partitionEvents])).toMatchObject({ effective: 0 });
   });
 
   it('does not blame a fault for errors that come all the time', () => {
     const always = reads((atMs) => (atMs % 100 === 0 ? { phase: 'fail', error: 'refused' } : {}));
     expect(effects([...always, ...partitionEvents])).toMatchObject({
-      bit: 0,
+      effective: 0,
       effects: { errors: 0 },
     });
   });
@@ -126,7 +126,6 @@ describe('the effect of faults', () => {
   it('compares with the periods without faults, also after a fault that could not be injected', () => {
     const slow = reads((atMs) => (atMs >= 5100 && atMs < 6000 ? { timeNs: atMs * 1e6 + 9e6 } : {}));
     expect(effects([fault(1, 'failed', 0), ...slow, ...partitionEvents])).toMatchObject({
-      bit: 1,
       effective: 1,
       failed: 1,
     });
@@ -136,11 +135,11 @@ describe('the effect of faults', () => {
     const withCas = (more: Partial<OpEvent>): HistoryEvent[] =>
       reads((atMs) => (atMs === 6000 ? { phase: 'fail', op: 'cas', ...more } : {}));
     expect(effects([...withCas({ reason: 'mismatch' }), ...partitionEvents])).toMatchObject({
-      bit: 0,
+      effective: 0,
     });
-    expect(effects([...withCas({}), ...partitionEvents])).toMatchObject({ bit: 0 });
+    expect(effects([...withCas({}), ...partitionEvents])).toMatchObject({ effective: 0 });
     expect(effects([...withCas({ reason: 'unreachable' }), ...partitionEvents])).toMatchObject({
-      bit: 1,
+      effective: 1,
     });
   });
 
@@ -149,8 +148,8 @@ describe('the effect of faults', () => {
       reads((atMs) =>
         atMs >= 5100 && atMs < 5100 + share * 3000 ? { timeNs: atMs * 1e6 + 9e6 } : {},
       );
-    expect(effects([...slow(0.2), ...partitionEvents])?.bit).toBe(1);
-    expect(effects([...slow(0.005), ...partitionEvents])?.bit).toBe(0);
+    expect(effects([...slow(0.2), ...partitionEvents])?.effective).toBe(1);
+    expect(effects([...slow(0.005), ...partitionEvents])?.effective).toBe(0);
   });
 
   it('counts link impairments as effective only if they affected messages, and reports how many', () => {
@@ -163,15 +162,15 @@ describe('the effect of faults', () => {
       });
     const effectOf = (delayed: number) =>
       faultEffects(historyOf([...reads(), ...impair(delayed)]), [], ['congestion'])[0];
-    expect(effectOf(0)).toMatchObject({ injected: 1, bit: 0 });
-    expect(effectOf(7)).toMatchObject({ injected: 1, bit: 1, effects: { delayed: 7 } });
+    expect(effectOf(0)).toMatchObject({ injected: 1, effective: 0 });
+    expect(effectOf(7)).toMatchObject({ injected: 1, effective: 1, effects: { delayed: 7 } });
   });
 
   it('counts a partition as effective only if it dropped messages', () => {
     const bitOf = (dropped: number | null): number | undefined => {
       const errors = reads((atMs) => (atMs === 6000 ? { phase: 'info', error: 'timeout' } : {}));
       const history = historyOf([...errors, ...partition(dropped)]);
-      return faultEffects(history, [], ['partition'])[0]?.bit;
+      return faultEffects(history, [], ['partition'])[0]?.effective;
     };
     expect(bitOf(12)).toBe(1);
     expect(bitOf(0)).toBe(0);
@@ -186,7 +185,7 @@ describe('the effect of faults', () => {
         failsAt(atMs) ? { phase: 'fail', reason: 'refused' } : {},
       ).map((event) => ({ ...event, node: Math.floor(event.index / 2) % 10 === 0 ? 'n2' : 'n1' }));
       const history = historyOf([...onNodes, ...partition(null), ...others]);
-      return faultEffects(history, [], ['partition'])[0]?.bit;
+      return faultEffects(history, [], ['partition'])[0]?.effective;
     };
     expect(countEffective((atMs) => atMs === 6010 || atMs % 100 === 0, [])).toBe(1);
     expect(countEffective((atMs) => atMs === 6010 || atMs % 100 === 0, kill)).toBe(0);
@@ -203,7 +202,7 @@ describe('the effect of faults', () => {
     const cut = partitionEvents.map((event) => ({ ...event, fault: 'power', value }));
     const operations = reads((atMs) => (writtenAtMs.includes(atMs) ? { op: 'write' } : {}));
     const [effect] = faultEffects(historyOf([...operations, ...cut]), [], ['power']);
-    expect(effect).toMatchObject({ bit: Math.min(1, writesAtRisk), writesAtRisk });
+    expect(effect).toMatchObject({ effective: Math.min(1, writesAtRisk), writesAtRisk });
   });
 
   it('detects a leader change and unresponsive nodes', () => {

@@ -10,6 +10,8 @@ import { sumTallies } from '../../core/cluster/real-node.ts';
 import { isError } from '../../core/history/reason.ts';
 import type { FaultEffect } from '../../core/run/run.ts';
 import { classifyBlockedTraffic } from './blocked-traffic.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { findUnaskedSide } from './partition-sides.ts';
 import { type FaultWindow, covers, listFaultWindows } from '../faults/fault-windows.ts';
 import { createLatencies } from '../../core/math/latencies.ts';
 import { type FaultKinds, blocksPeers, getEvidence } from '../../core/faults/fault-evidence.ts';
@@ -44,6 +46,8 @@ export interface AssessmentOptions {
   readonly isSimulated: boolean;
   /** The workload's read operations, if they are not named `read`. */
   readonly reads?: readonly string[] | undefined;
+  /** The nodes that a partition must not leave without requests. Default: none. */
+  readonly clientNodes?: readonly NodeId[] | undefined;
   /** When updates became visible, if the guarantee is eventual. */
   readonly progressNs?: readonly number[] | undefined;
 }
@@ -66,16 +70,15 @@ export function assessFaults(
     const all = windows.filter((window) => window.fault === kind && !window.isCheck);
     const injected = all.filter((window) => window.activeNs !== undefined);
     const results = injected.map((window) => assessFault(window, run));
-    const own = injected.filter((_, at) => results[at] === true);
+    const own = injected.filter((_, at) => results[at]?.isEffective === true);
     const whyNoEffect =
-      results.find((result) => typeof result === 'string') ??
+      results.find((result) => result.whyNoEffect !== undefined)?.whyNoEffect ??
       all.find(({ error }) => error !== undefined)?.error;
     effective.push(...own);
     return {
       fault: kind,
       injected: injected.length,
       failed: all.length - injected.length,
-      bit: own.length,
       effective: own.length,
       ...(getEvidence(nemeses, kind).endangers ? { writesAtRisk: countAtRisk(own) } : {}),
       effects: sumTallies(injected.map((window) => ({ ...measureChanges(window, run) }))),
@@ -92,13 +95,28 @@ interface RunRecord extends Observations, AssessmentOptions {
   readonly countAtRisk: RiskCounter;
 }
 
-/** Whether a fault had an effect. A string is a specific reason why it had none. */
-type EffectResult = boolean | string;
+/** Whether one fault had an effect. */
+interface Effect {
+  readonly isEffective: boolean;
+  /** Set if there is a specific reason why it had none. */
+  readonly whyNoEffect?: string;
+}
 
-/** Prefers counts taken where the fault acts. Symptoms that clients see are the last resort. */
-function assessFault(window: FaultWindow, run: RunRecord): EffectResult {
-  const { fault, hasData, tally, dropped, impaired } = window;
-  const { counter, endangers } = getEvidence(run.nemeses, fault);
+function createNoEffect(whyNoEffect: string): Effect {
+  return { isEffective: false, whyNoEffect };
+}
+
+function assessFault(window: FaultWindow, run: RunRecord): Effect {
+  const whyMissed =
+    whyNoDataAtRisk(window, run) ?? whyNothingStruck(window) ?? whySystemWasStalled(window, run);
+  if (whyMissed !== undefined) return createNoEffect(whyMissed);
+  const effect = assessCounters(window, run) ?? { isEffective: hasSymptoms(window, run) };
+  const whyUnasked = effect.isEffective ? whySideWasUnasked(window, run) : undefined;
+  return whyUnasked === undefined ? effect : createNoEffect(whyUnasked);
+}
+
+function whyNoDataAtRisk(window: FaultWindow, run: RunRecord): string | undefined {
+  const { fault, hasData } = window;
   const elsewhere = hasData === undefined ? [] : listDataElsewhere(window, run);
   if (elsewhere.length > 0) {
     return `the node wrote to ${nameSome(elsewhere)}, which no disk fault reaches. Mount a volume there, or declare files that hold no data in \`logs\``;
@@ -106,9 +124,14 @@ function assessFault(window: FaultWindow, run: RunRecord): EffectResult {
   if (hasData === false) {
     return "the node's volume held no data. Store the data in `dataDir`, or in a named volume of the Compose service";
   }
-  if (endangers !== undefined && run.countAtRisk([window]) === 0) {
+  if (getEvidence(run.nemeses, fault).endangers !== undefined && run.countAtRisk([window]) === 0) {
     return 'no acknowledged write was at risk. Inject it later in the run, after writes have succeeded';
   }
+  return undefined;
+}
+
+/** These faults count what they struck, and a count of zero has a known cause. */
+function whyNothingStruck({ tally, struck }: FaultWindow): string | undefined {
   if (tally?.evictedPods === 0) {
     return 'a PodDisruptionBudget refused every eviction. Does it allow any disruption while all pods are ready?';
   }
@@ -118,26 +141,45 @@ function assessFault(window: FaultWindow, run: RunRecord): EffectResult {
   if (tally?.failedCalls === 0 && tally.slowCalls === 0) {
     return 'the node made no call that it could fail or delay. Raise --rate, or --nemesis-interval for longer faults';
   }
-  if (window.struck === 0) {
+  if (struck === 0) {
     return 'the events that it waited for did not occur. Run longer, or add another kind of fault';
   }
-  if (hitsStalledSystem(window, run)) {
-    return 'no update had become visible since the previous fault, so the system was still down. Leave more time between the faults';
-  }
-  if (tally !== null) return hasPositiveCount(tally) || haveTargetsSuffered(window, run);
+  return undefined;
+}
+
+/** Judges by counts taken where the fault acts. Returns undefined if the world has none for it. */
+function assessCounters(window: FaultWindow, run: RunRecord): Effect | undefined {
+  const { fault, tally, dropped, impaired } = window;
+  if (tally !== null)
+    return { isEffective: hasPositiveCount(tally) || haveTargetsSuffered(window, run) };
+  const { counter } = getEvidence(run.nemeses, fault);
   if (counter === 'cut-links' && !run.isSimulated) return assessPartition(window, run);
   if ((counter === 'cut-links' || counter === 'cut-clients') && dropped !== null) {
     // All cuts share one counter.
     const isShared = findOverlapping(window, run).some((other) =>
       blocksPeers(run.nemeses, other.fault),
     );
-    return dropped > 0 && (!isShared || haveTargetsSuffered(window, run));
+    return { isEffective: dropped > 0 && (!isShared || haveTargetsSuffered(window, run)) };
   }
-  if (counter === 'impairments' && impaired !== null) return hasPositiveCount(impaired);
-  if (window.reportsEffect) return true;
+  if (counter === 'impairments' && impaired !== null)
+    return { isEffective: hasPositiveCount(impaired) };
+  return window.reportsEffect ? { isEffective: true } : undefined;
+}
+
+/** What clients and status requests saw is the last resort. */
+function hasSymptoms(window: FaultWindow, run: RunRecord): boolean {
   if (run.isSimulated) return hasPositiveCount(measureChanges(window, run));
   const own = keepOwnEvidence(window, run);
   return hasPositiveCount(measureSymptoms(window, own)) || haveTargetsGoneSilent(window, run);
+}
+
+/** A partition that blocks traffic has still tested nothing on a side that nobody asked. */
+function whySideWasUnasked(window: FaultWindow, run: RunRecord): string | undefined {
+  const { nemeses, history, clientNodes } = run;
+  if (clientNodes === undefined || !blocksPeers(nemeses, window.fault)) return undefined;
+  const side = findUnaskedSide(window, history, clientNodes);
+  if (side === undefined) return undefined;
+  return `no client sent a request to ${nameSome(side)} while the links were cut. Use more clients, a higher --rate or a shorter --timeout`;
 }
 
 function listDataElsewhere({ targets }: FaultWindow, { dataElsewhere }: RunRecord): string[] {
@@ -145,16 +187,20 @@ function listDataElsewhere({ targets }: FaultWindow, { dataElsewhere }: RunRecor
 }
 
 /** A process of a job that has yet to recover does no work, and a fault that stops it interrupts none. */
-function hitsStalledSystem({ fault, beginNs }: FaultWindow, run: RunRecord): boolean {
+function whySystemWasStalled({ fault, beginNs }: FaultWindow, run: RunRecord): string | undefined {
   const { progressNs, windows, nemeses, isSimulated } = run;
-  if (progressNs === undefined || isSimulated) return false;
-  if (getEvidence(nemeses, fault).restartsWith !== 'intact') return false;
+  if (progressNs === undefined || isSimulated) return undefined;
+  if (getEvidence(nemeses, fault).restartsWith !== 'intact') return undefined;
   // Faults that overlap are meant to act together.
   const previous = windows.findLast(
     ({ activeNs, healNs = Infinity }) => activeNs !== undefined && healNs <= beginNs,
   );
-  if (previous === undefined) return false;
-  return !progressNs.some((timeNs) => timeNs > (previous.activeNs ?? 0) && timeNs <= beginNs);
+  if (previous === undefined) return undefined;
+  const hasProgressed = progressNs.some(
+    (timeNs) => timeNs > (previous.activeNs ?? 0) && timeNs <= beginNs,
+  );
+  if (hasProgressed) return undefined;
+  return 'no update had become visible since the previous fault, so the system was still down. Leave more time between the faults';
 }
 
 /** Only proxies can miss traffic between nodes. Otherwise there was none. */
@@ -167,22 +213,24 @@ function adviseOnIdleLinks({ facts }: RunRecord): string {
 /** An operation this slow was held up by the cut, and not by a busy machine. */
 const minStallNs = 0.5e9;
 
-function assessPartition(window: FaultWindow, run: RunRecord): EffectResult {
+function assessPartition(window: FaultWindow, run: RunRecord): Effect {
   const { links, incarnations, windows } = run;
-  if (links?.error !== undefined) return 'what it blocked is unknown';
+  if (links?.error !== undefined) return createNoEffect('what it blocked is unknown');
   if (links !== undefined && incarnations !== undefined) {
     const blocked = classifyBlockedTraffic(window, { ...links, incarnations, windows });
-    if (blocked === 'flowing') return true;
+    if (blocked === 'flowing') return { isEffective: true };
     if (blocked === 'bypassed') {
-      return 'nodes connected to each other directly, bypassing the proxies that cut links. Give them network namespaces (`dtest doctor` says how), or an image and --world docker';
+      return createNoEffect(
+        'nodes connected to each other directly, bypassing the proxies that cut links. Give them network namespaces (`dtest doctor` says how), or an image and --world docker',
+      );
     }
     const what =
       blocked === 'nothing'
         ? 'no traffic was blocked'
         : 'the only blocked traffic was that of a node that was down or reconnecting after a restart';
-    return `${what}. ${adviseOnIdleLinks(run)}`;
+    return createNoEffect(`${what}. ${adviseOnIdleLinks(run)}`);
   }
-  if (window.dropped !== null) return window.dropped > 0;
+  if (window.dropped !== null) return { isEffective: window.dropped > 0 };
   // An existing cluster has no packet counters.
   const own = keepOwnEvidence(window, run);
   const { slowOperations: _, ...symptoms } = measureSymptoms(window, own);
@@ -190,8 +238,10 @@ function assessPartition(window: FaultWindow, run: RunRecord): EffectResult {
   const hasStall = own.operations.some(
     ({ timeNs, latencyNs }) => covers(window, timeNs) && latencyNs > stallNs,
   );
-  if (hasStall || hasPositiveCount(symptoms)) return true;
-  return 'dtest cannot count packets here, and saw no error, stall or change of leader that another fault does not explain';
+  if (hasStall || hasPositiveCount(symptoms)) return { isEffective: true };
+  return createNoEffect(
+    'dtest cannot count packets here, and saw no error, stall or change of leader that another fault does not explain',
+  );
 }
 
 function hasPositiveCount(counts: object): boolean {

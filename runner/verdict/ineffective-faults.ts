@@ -1,33 +1,78 @@
 import type { FaultEffect, Plan } from '../../core/run/run.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type FaultKinds, blocksPeers } from '../../core/faults/fault-evidence.ts';
+import {
+  type Obligation,
+  type RecordEntry,
+  createUntried,
+} from '../../core/verdict/obligations.ts';
+import type { FaultWindow } from '../faults/fault-windows.ts';
+import type { FaultAssessment } from './fault-effects.ts';
 import type { Execution } from '../execution.ts';
 import { isOptionalKind } from '../faults/fault-plan.ts';
 import { idleLinks } from '../faults/link-use.ts';
 
-/**
- * Returns one explanatory sentence for each kind of fault that had no observable effect and so
- * keeps the run from being valid. Adds a hint if a partition had no effect while the links were
- * idle.
- */
-export function explainIneffectiveFaults(
-  plan: Plan,
-  faults: readonly FaultEffect[],
-  { areLinksIdle = false, standbyRoles = [] }: Pick<Execution, 'areLinksIdle' | 'standbyRoles'>,
-  nemeses: FaultKinds,
-): string[] {
-  // A primary and its standbys may share only storage, which leaves nothing to partition.
-  const sharesOnlyStorage = areLinksIdle && standbyRoles.length > 0;
-  const isPartitionExempt = sharesOnlyStorage && faults.some(({ bit }) => bit > 0);
-  const ineffective = findIneffectiveFaults(plan, faults).filter(
-    ({ fault }) => !blocksPeers(nemeses, fault) || !isPartitionExempt,
-  );
-  const reasons = ineffective
-    .filter((effect) => !isMissingFromSchedule(plan, effect))
-    .map((effect) => explainNoEffect(plan, effect));
-  const hasIdlePartition =
-    areLinksIdle && ineffective.some(({ fault }) => blocksPeers(nemeses, fault));
-  return hasIdlePartition ? [...reasons, idleLinks] : reasons;
+export interface FaultFacts {
+  readonly plan: Plan;
+  readonly assessment: FaultAssessment;
+  readonly windows: readonly FaultWindow[];
+  readonly execution: Pick<Execution, 'areLinksIdle' | 'standbyRoles'>;
+  readonly nemeses: FaultKinds;
+  readonly asked: readonly Obligation[];
+}
+
+/** Has an entry for each requested kind of fault, and for each variant that was requested alone. */
+export function listFaultEvidence(facts: FaultFacts): RecordEntry[] {
+  const { plan, assessment } = facts;
+  const owed = listOwedFaults(facts);
+  return assessment.faults.flatMap((effect): RecordEntry[] => {
+    const entry = { kind: 'fault', name: effect.fault, isRequired: owed.includes(effect) } as const;
+    if (effect.effective > 0)
+      return [{ ...entry, exercised: 1 }, ...listVariantEvidence(effect, facts)];
+    const isIdle =
+      facts.execution.areLinksIdle === true && blocksPeers(facts.nemeses, effect.fault);
+    const explanation = `${explainNoEffect(plan, effect)}${isIdle ? `; ${idleLinks}` : ''}`;
+    const open = { exercised: 0, reason: describeNoEffect(effect, facts), explanation };
+    // If only variants were asked for, they stand for their kind.
+    const variants = listVariantEvidence(effect, facts).filter(({ name }) =>
+      facts.asked.some((each) => each.name === name),
+    );
+    if (variants.length === 0) return [{ ...entry, ...open }];
+    return variants.map((variant) => ({ ...variant, ...open }));
+  });
+}
+
+function listVariantEvidence({ fault }: FaultEffect, facts: FaultFacts): RecordEntry[] {
+  const { plan, assessment, windows, nemeses } = facts;
+  const variants = nemeses.get(fault)?.variants ?? [];
+  return variants
+    .filter((variant) => plan.nemesis.includes(`${fault}:${variant}`))
+    .map((variant) => {
+      const name = `${fault}:${variant}`;
+      const isOwn = (each: FaultWindow): boolean =>
+        each.fault === fault && each.variant === variant;
+      if (assessment.effective.some(isOwn))
+        return { kind: 'fault', name, isRequired: false, exercised: 1 };
+      const wasInjected = windows.some((each) => isOwn(each) && each.activeNs !== undefined);
+      return createUntried(
+        name,
+        wasInjected ? 'injected without effect' : 'never injected',
+        'fault',
+      );
+    });
+}
+
+function describeNoEffect(effect: FaultEffect, { plan, windows }: FaultFacts): string {
+  const { fault, injected, failed } = effect;
+  if (!wasScheduled(plan, effect)) return 'never scheduled; use a longer --time';
+  if (injected > 0) return 'injected without effect';
+  return failed > 0 ? findInjectionError(fault, windows) : 'the run ended first';
+}
+
+export function findInjectionError(fault: string, windows: readonly FaultWindow[]): string {
+  const { error = 'could not be injected' } =
+    windows.find((window) => window.fault === fault && window.error) ?? {};
+  return error;
 }
 
 /**
@@ -37,9 +82,9 @@ export function explainIneffectiveFaults(
 export function summarizeEffectiveFaults(plan: Plan, faults: readonly FaultEffect[]): string {
   if (plan.nemesis.length === 0) return 'no faults were requested';
   const scheduled = faults.filter((effect) => wasScheduled(plan, effect));
-  const counts = scheduled.map(({ fault, bit, injected, writesAtRisk = 0 }) => {
+  const counts = scheduled.map(({ fault, effective, injected, writesAtRisk = 0 }) => {
     const risk = writesAtRisk === 0 ? '' : ` (acknowledged writes at risk: ${writesAtRisk})`;
-    return `${fault} ${bit} of ${injected}${risk}`;
+    return `${fault} ${effective} of ${injected}${risk}`;
   });
   const others = faults.filter((effect) => !scheduled.includes(effect)).map(({ fault }) => fault);
   const rest = others.length === 0 ? '' : `; never scheduled: ${others.join(', ')}`;
@@ -47,19 +92,32 @@ export function summarizeEffectiveFaults(plan: Plan, faults: readonly FaultEffec
 }
 
 /**
- * A kind that is optional or was never scheduled does not count, unless no other kind was scheduled.
- * In the simulator, where a campaign runs thousands of seeds, one effective kind is enough.
+ * Lists the kinds that every run owes. A kind that is optional or was never scheduled does
+ * not count, unless no other kind was scheduled. One effective kind is enough if the user has chosen the
+ * faults, because the named ones are then obligations. It also is in the simulator, where a campaign
+ * answers for the sum of its seeds.
  */
-function findIneffectiveFaults(plan: Plan, faults: readonly FaultEffect[]): FaultEffect[] {
-  if (worldTraits[plan.world].hasVirtualTime && faults.some(({ bit }) => bit > 0)) return [];
-  const required = faults.filter(
+function listOwedFaults(facts: FaultFacts): FaultEffect[] {
+  const { plan, assessment, execution, nemeses, asked } = facts;
+  const { faults } = assessment;
+  const { areLinksIdle = false, standbyRoles = [] } = execution;
+  const hasEffect = faults.some(({ effective }) => effective > 0);
+  const isChosen = asked.some(({ kind }) => kind === 'fault');
+  if (hasEffect && (isChosen || worldTraits[plan.world].hasVirtualTime)) return [];
+  const scheduled = faults.filter(
     (effect) => wasScheduled(plan, effect) && !isOptionalKind(plan, effect.fault),
   );
-  return (required.length === 0 ? faults : required).filter(({ bit }) => bit === 0);
+  // A primary and its standbys may share only storage, which leaves nothing to partition.
+  const sharesOnlyStorage = areLinksIdle && standbyRoles.length > 0 && hasEffect;
+  return (scheduled.length === 0 ? faults : scheduled).filter(
+    (effect) =>
+      !(sharesOnlyStorage && blocksPeers(nemeses, effect.fault)) &&
+      !isMissingFromSchedule(plan, effect),
+  );
 }
 
 /** Returns whether the plan has a fault of this kind. */
-export function wasScheduled({ faults }: Plan, { fault }: FaultEffect): boolean {
+function wasScheduled({ faults }: Plan, { fault }: FaultEffect): boolean {
   return faults.some(({ kind }) => kind === fault);
 }
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { rngOf } from '../../core/math/rng.ts';
 import {
@@ -19,8 +19,8 @@ const counts = fc
   .tuple(fc.nat(60), fc.nat(60))
   .map(([failures, passes]) => ({ failures, times: failures + passes }));
 
-it('both tests equal the sums of the hypergeometric distribution in exact arithmetic', () => {
-  fc.assert(
+it('both tests equal the sums of the hypergeometric distribution in exact arithmetic', async () => {
+  await fc.assert(
     fc.property(counts, counts, (before, now) => {
       const failures = before.failures + now.failures;
       let ways = 0n;

@@ -9,6 +9,8 @@ import type { Circumstances } from '../findings/observation.ts';
 
 export interface ObservedServiceExit extends ServiceExit {
   readonly isOptional: boolean;
+  /** Set if it is meant to be restarted after it has completed, as a worker is. */
+  readonly isPermanent?: boolean;
   readonly hasRestarted: boolean;
   /** The lines that matter in the service's whole log. */
   readonly log: readonly string[];
@@ -31,6 +33,7 @@ export async function listServiceExits(
         code,
         atNs,
         isOptional: service.isOptional,
+        isPermanent: service.isPermanent,
         hasRestarted,
         log,
       });
@@ -40,17 +43,17 @@ export async function listServiceExits(
 }
 
 /** Whether a service completed its work only during the test, and so may have changed the data under it. */
-export function isLateJob({ code, atNs }: ServiceExit): boolean {
-  return code === 0 && atNs > 0;
+export function isLateJob({ code, atNs, isPermanent }: ObservedServiceExit): boolean {
+  return code === 0 && atNs > 0 && isPermanent !== true;
 }
 
-/** Returns null if every exit belongs to the start: that of a job, or of a service that outwaits another. */
+/** Returns null if every exit is expected: that of a job, of a worker that starts again, or of a service that outwaits another. */
 export function checkServiceExits(
   exits: readonly ObservedServiceExit[] = [],
   circumstances?: Circumstances,
 ): JudgedVerdict | null {
   const findings = exits
-    .filter(({ code, atNs, hasRestarted }) => atNs > 0 || (code !== 0 && !hasRestarted))
+    .filter((exit) => (exit.code === 0 ? isLateJob(exit) : exit.atNs > 0 || !exit.hasRestarted))
     .map((exit): RunFinding => {
       const { service, code, atNs, isOptional, log } = exit;
       const when = atNs > 0 ? `at ${(atNs / 1e9).toFixed(3)} s` : 'before the test began';

@@ -8,7 +8,7 @@ import {
 } from '../../core/verdict/decision.ts';
 import type { JudgedVerdict } from '../findings/findings.ts';
 
-// The conditions that several commands have. cli/lost-evidence.long.test.ts tests each of those
+// The conditions that several commands have. cli/contract.long.test.ts tests each of those
 // commands against each kind of lost evidence.
 
 /** An assessment with the verdicts of the checkers that decided it, if any did. */

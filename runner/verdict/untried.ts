@@ -1,15 +1,12 @@
 import type { DisruptionBudget } from '../../core/cluster/cluster.ts';
-import {
-  listFailoverRoles,
-  listFaultableRoles,
-  mapNodeReferences,
-} from '../../core/system/roles.ts';
+import { listFailoverRoles, listFaultableRoles } from '../../core/system/roles.ts';
+import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
 import type { FaultEffect, Plan } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { describeMissingBudget } from './disruption-budgets.ts';
 import type { Failovers } from './failovers.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
-import { wasScheduled } from './ineffective-faults.ts';
+import { findInjectionError } from './ineffective-faults.ts';
 import type { FaultAssessment } from './fault-effects.ts';
 
 export interface UntriedFacts {
@@ -24,14 +21,16 @@ export interface UntriedFacts {
   readonly recovery?: Verdict | undefined;
 }
 
-/** Lists what a run did not test, although it was requested or often breaks real systems. */
-export function listUntried(facts: UntriedFacts): string[] {
+/** Lists the situations that a run did not reach, although they often break real systems. */
+export function listUntried(facts: UntriedFacts): RecordEntry[] {
   const { plan, assessment } = facts;
-  const replication = plan.nodes === 1 ? ['replication (the cluster has a single node)'] : [];
-  if (plan.nemesis.length === 0) return [...replication, 'faults (none were injected)'];
+  const replication =
+    plan.nodes === 1 ? [createUntried('replication', 'the cluster has a single node')] : [];
+  if (plan.nemesis.length === 0)
+    return [...replication, createUntried('faults', 'none were injected')];
   return [
     ...replication,
-    ...assessment.faults.flatMap((effect) => describeMissedFaults(effect, facts)),
+    ...assessment.faults.flatMap((effect) => describeFailedInjections(effect, facts)),
     ...describeMissingBudget(facts.disruptionBudgets, facts.windows),
     ...describeMissedRounds(facts),
     ...describeMissedRoles(facts),
@@ -43,14 +42,16 @@ export function listUntried(facts: UntriedFacts): string[] {
 }
 
 /** Counts the faults that never began, if the turn of a serial one never came. */
-function describeMissedRounds({ plan, windows }: UntriedFacts): string[] {
+function describeMissedRounds({ plan, windows }: UntriedFacts): RecordEntry[] {
   const begunIds = new Set(windows.map(({ faultId }) => faultId));
   const missed = plan.faults.filter((_, id) => !begunIds.has(id));
   if (!missed.some(({ isSerial }) => isSerial === true)) return [];
-  return [`${missed.length} of ${plan.faults.length} planned faults (they never began)`];
+  return [
+    createUntried(`${missed.length} of ${plan.faults.length} planned faults`, 'they never began'),
+  ];
 }
 
-function describeMissedRoles({ plan, assessment }: UntriedFacts): string[] {
+function describeMissedRoles({ plan, assessment }: UntriedFacts): RecordEntry[] {
   // The final restart hits all roles together, which does not test how one copes without another.
   const isFinalRestart = ({ fault, variant }: FaultWindow): boolean =>
     plan.fullRestart === true && fault === 'kill' && variant === 'all';
@@ -63,11 +64,11 @@ function describeMissedRoles({ plan, assessment }: UntriedFacts): string[] {
     .filter(({ nodes }) => !nodes.some((node) => hit.includes(node)))
     .map(({ name, hasFaults }) => {
       const why = hasFaults ? 'no effective fault targeted it' : 'it has `faults: false`';
-      return `faults on the role ${name} (${why})`;
+      return createUntried(`faults on the role ${name}`, why);
     });
 }
 
-function describeMissedRestart({ plan, mayHaveRestarted, recovery }: UntriedFacts): string[] {
+function describeMissedRestart({ plan, mayHaveRestarted, recovery }: UntriedFacts): RecordEntry[] {
   // Replicas have no data to recover, so their kills have tested what a final restart would.
   const isStateless = listFaultableRoles(plan).every(({ kind }) => kind === 'replicas');
   if (recovery?.valid === 'valid' && recovery.details?.restarted === false && !isStateless) {
@@ -76,53 +77,46 @@ function describeMissedRestart({ plan, mayHaveRestarted, recovery }: UntriedFact
         ? "some pods have no persistent volume, and are not declared as `kind: 'replicas'`"
         : 'they wrote nothing to their data directories';
     return [
-      `final restart of all nodes (${why}; --nemesis restart:rolling restarts them one by one)`,
+      createUntried(
+        'final restart of all nodes',
+        `${why}; --nemesis restart:rolling restarts them one by one`,
+      ),
     ];
   }
-  return mayHaveRestarted ? [] : ['restart (no node was restarted)'];
+  return mayHaveRestarted ? [] : [createUntried('restart', 'no node was restarted')];
 }
 
-function describeMissedFaults(effect: FaultEffect, { plan, windows }: UntriedFacts): string[] {
-  const { fault, injected, failed, bit } = effect;
-  if (!wasScheduled(plan, effect)) return [`${fault} (never scheduled; use a longer --time)`];
-  const { error: why = 'could not be injected' } =
-    windows.find((window) => window.fault === fault && window.error) ?? {};
-  if (injected === 0) return [`${fault} (${failed > 0 ? why : 'the run ended first'})`];
-  if (bit === 0) return [`${fault} (injected without effect)`];
-  const injectedVariants = windows
-    .filter((window) => window.fault === fault && window.activeNs !== undefined)
-    .map(({ variant }) => variant);
-  const missedVariants = plan.nemesis.filter((name) => {
-    const [kind, variant] = name.split(':');
-    const isTarget = mapNodeReferences(plan).has(variant?.split('/')[0] ?? '');
-    return (
-      kind === fault && variant !== undefined && !isTarget && !injectedVariants.includes(variant)
-    );
-  });
-  return [
-    ...(missedVariants.length === 0 ? [] : [`${missedVariants.join(', ')} (never injected)`]),
-    ...(failed === 0 ? [] : [`${failed} of ${injected + failed} ${fault} faults (${why})`]),
-  ];
+function describeFailedInjections(
+  { fault, injected, failed, effective }: FaultEffect,
+  { windows }: UntriedFacts,
+): RecordEntry[] {
+  if (effective === 0 || failed === 0) return [];
+  const name = `${failed} of ${injected + failed} ${fault} faults`;
+  return [createUntried(name, findInjectionError(fault, windows))];
 }
 
-function describeMissedFailover({ assessment, failovers, windows }: UntriedFacts): string[] {
+function describeMissedFailover({ assessment, failovers, windows }: UntriedFacts): RecordEntry[] {
   const isolations = windows.flatMap(({ failover }) => failover ?? []);
   if (isolations.length > 0 && isolations.every(({ to }) => to === null)) {
     const seconds = Math.round(Math.max(...isolations.map(({ afterMs }) => afterMs)) / 1000);
     const missing =
       failovers.failovers > 0 ? 'no new leader acknowledged a write' : 'no other node took over';
-    return [`forced failover (${missing} within ${seconds} s)`];
+    return [createUntried('forced failover', `${missing} within ${seconds} s`)];
   }
   if (failovers.failoverEvidence === undefined) {
     return [
-      'failover (not observable: no `leader` is reported, and the responses did not show one)',
+      createUntried(
+        'failover',
+        'not observable: no `leader` is reported, and the responses did not show one',
+      ),
     ];
   }
-  const missed = failovers.failovers === 0 ? ['failover (no other node took over)'] : [];
+  const missed =
+    failovers.failovers === 0 ? [createUntried('failover', 'no other node took over')] : [];
   const partitions = assessment.effective.filter(({ fault }) => fault === 'partition');
   const wasLeaderIsolated = partitions.some(({ targets, beginNs }) =>
     failovers.listLeadersAt(beginNs).some((leader) => targets.includes(leader)),
   );
   if (partitions.length === 0 || wasLeaderIsolated) return missed;
-  return [...missed, 'isolating the leader (no partition cut it off)'];
+  return [...missed, createUntried('isolating the leader', 'no partition cut it off')];
 }

@@ -11,7 +11,7 @@ import type { ScheduledFault } from '../../api/plan/fault-schedule.ts';
 import { getBundledSystem } from '../../api/registry/find-system.ts';
 import { getBundledParts } from '../../api/registry/parts.ts';
 import { createPlan } from '../../api/plan/plan.ts';
-import { simulate } from '../../api/plan/simulate.ts';
+import { simulate } from '../../api/evaluate/simulate.ts';
 
 /** A search for one planted bug: `dtest run` arguments that are tried with successive seeds. */
 export interface BugSearch {

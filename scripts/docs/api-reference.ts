@@ -111,14 +111,11 @@ function formatItem(item: ApiItem, items: readonly ApiItem[]): string[] {
     narrowed = [],
     flags = [],
     others = [],
-  } = Object.groupBy(
-    item.fields.filter(({ name }) => options[name]?.hidden !== true),
-    (field) => {
-      const inBase = baseFields.find((each) => isSameField(each, field));
-      if (inBase !== undefined) return inBase.type === field.type ? 'unchanged' : 'narrowed';
-      return isDescribedAsFlag(field, command, options) ? 'flags' : 'others';
-    },
-  );
+  } = Object.groupBy(item.fields, (field) => {
+    const inBase = baseFields.find((each) => isSameField(each, field));
+    if (inBase !== undefined) return inBase.type === field.type ? 'unchanged' : 'narrowed';
+    return isDescribedAsFlag(field, command, options) ? 'flags' : 'others';
+  });
   const inherited = [...Map.groupBy(others, (field) => findHome(field, items) ?? item)].filter(
     ([home, shared]) => home !== item && shared.length >= minLinkedFields,
   );
@@ -198,7 +195,7 @@ function formatFlagOptions(command: string, fields: readonly Field[]): string[] 
 
 /** Names the fields of each type, followed by that type. */
 function formatByType(fields: readonly Field[]): string[] {
-  const byType = Map.groupBy(fields, ({ type }) => removeFormerValues(type));
+  const byType = Map.groupBy(fields, ({ type }) => type);
   return Array.from(byType, ([type, group]) => `${formatNames(group)} (\`${type}\`)`);
 }
 
@@ -211,13 +208,8 @@ function formatField({ name, isOptional, type, comment }: Field, options: Option
   const help =
     option && formatHelp(option.description, 'default' in option ? option.default : undefined);
   const description = comment === '' ? help : comment.replaceAll(/\s+/g, ' ');
-  const label = `- **\`${name}${isOptional ? '?' : ''}\`** (\`${removeFormerValues(type)}\`)`;
+  const label = `- **\`${name}${isOptional ? '?' : ''}\`** (\`${type}\`)`;
   return description === undefined ? label : `${label}: ${description}`;
-}
-
-/** `convict` is the undocumented former spelling of `forbid`. */
-function removeFormerValues(type: string): string {
-  return type.includes("'forbid'") ? type.replace(/'convict' \| | \| 'convict'/, '') : type;
 }
 
 /** Joins the lines of each paragraph, so that wrapping a comment does not change the page. */

@@ -1,5 +1,5 @@
 // Derives the manual's tables of supported faults from the rules by which dtest refuses a fault.
-import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import { type Nemesis, isAvailableIn } from '../../core/faults/nemesis.ts';
 import type { System } from '../../core/system/system.ts';
 import { raft } from '../../systems/bundled/raft.ts';
@@ -21,7 +21,7 @@ const program: System = {
 export const stages: readonly Stage[] = [
   createSimulatedStage('`sim`: protocols', raft),
   createSimulatedStage('`sim`: programs', program),
-  ...(['local', 'docker', 'kubernetes', 'there'] as const).map(createRealStage),
+  ...(['local', 'docker', 'kubernetes', 'existing'] as const).map(createRealStage),
 ];
 
 const maxNamedExceptions = 3;
@@ -49,7 +49,7 @@ function createSimulatedStage(title: string, system: System): Stage {
 
 function createRealStage(world: WorldName): Stage {
   return {
-    title: `\`${formatWorld(world)}\``,
+    title: `\`${world}\``,
     supports(nemesis, variant) {
       // Links between network namespaces carry packets, as in Docker.
       const isLikeDocker = world === 'local' && nemesis.requires?.impairsLinks === true;

@@ -30,9 +30,6 @@ interface CompiledModule {
   readonly module: ts.Symbol;
 }
 
-/** In index.ts, the exports after this comment are undocumented aliases. */
-const aliasesComment = '// The former names of renamed exports.';
-
 const typeFormat: ts.TypeFormatFlags =
   ts.TypeFormatFlags.NoTruncation |
   ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope |
@@ -56,13 +53,9 @@ export function compileModule(root: string, path: string): CompiledModule {
 
 /** Returns the documented exports of `index.ts` in `root`, in the order of that file. */
 export function readPublicApi(root: string): ApiItem[] {
-  const { checker, source, module } = compileModule(root, 'index.ts');
-  const aliasesStart = source.text.indexOf(aliasesComment);
-  if (aliasesStart < 0)
-    throw new Error(`expected index.ts to have the comment "${aliasesComment}"`);
+  const { checker, module } = compileModule(root, 'index.ts');
   const exported = checker
     .getExportsOfModule(module)
-    .filter((symbol) => findDeclaration(symbol).getStart() < aliasesStart)
     .sort((a, b) => findDeclaration(a).pos - findDeclaration(b).pos)
     .map((symbol) => ({ publicName: symbol.name, symbol: resolveExport(checker, symbol) }))
     .filter(({ symbol }) => isDocumented(symbol));

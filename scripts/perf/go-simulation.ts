@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createPlan } from '../../api/plan/plan.ts';
 import { validateOptions } from '../../api/options/accept.ts';
 import { runOptions } from '../../api/plan/options.ts';
-import { simulate } from '../../api/plan/simulate.ts';
+import { simulate } from '../../api/evaluate/simulate.ts';
 import { createRunRequest } from '../../api/run/run.ts';
 
 const [system, seeds = '10'] = process.argv.slice(2);

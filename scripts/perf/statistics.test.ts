@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { median } from './statistics.ts';
 
@@ -10,8 +10,8 @@ it.each([
   expect(median(values)).toBe(expected);
 });
 
-it('has as many values above as below', () => {
-  fc.assert(
+it('has as many values above as below', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer(), { minLength: 1 }), (values) => {
       const middle = median(values);
       const above = values.filter((value) => value > middle).length;

@@ -5,7 +5,6 @@ import { formatPage } from '../docs/format-page.ts';
 import { formatSupport, stages } from '../docs/fault-support.ts';
 import { checkers, pageOf } from '../../checkers/index.ts';
 import { models } from '../../checkers/models/index.ts';
-import { formatWorld } from '../../core/cluster/cluster.ts';
 import { type SettingSpec, formatDefault } from '../../core/options/settings.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Dialect } from '../../core/workload/workload.ts';
@@ -67,7 +66,7 @@ const tables: Readonly<Record<string, () => Table>> = {
   'all-faults': () => ({
     columns: ['world', 'faults that `all` selects'],
     rows: Object.entries(faultsInAll).map(([world, faults]) => [
-      code(formatWorld(world)),
+      code(world),
       faults.map(code).join(', '),
     ]),
   }),
@@ -103,7 +102,7 @@ const tables: Readonly<Record<string, () => Table>> = {
         )
         .join(', '),
       groupMechanisms(nemesis)
-        .map(({ worlds, means }) => `${worlds.map(formatWorld).map(code).join(', ')}: ${means}`)
+        .map(({ worlds, means }) => `${worlds.map(code).join(', ')}: ${means}`)
         .join('; '),
       nemesis.requires?.prerequisites ?? '–',
     ]),

@@ -131,13 +131,16 @@ const exceptions: readonly Exception[] = [
   },
   {
     files: [
+      'workloads/probe-smoke-test.ts',
+      'workloads/smoke-cases.ts',
+      'workloads/smoke-steps.ts',
       'workloads/smoke-tests.ts',
       'workloads/single-object.ts',
       'workloads/generators/recorded.ts',
     ],
     imports: [],
     reason:
-      'They are not parts: the runner applies them to any workload, for the baseline and for replays.',
+      'They are not parts: the runner applies them to any workload, for the baseline, `dtest try` and replays.',
   },
   {
     files: ['workloads/ordered-maps.ts', 'workloads/ordered-map-smoke-tests.ts'],

@@ -22,7 +22,7 @@ export async function findLeakedResources({ name, store, world }: SoakRequest): 
     ...loops
       .filter((loop) => isOurs(readOrEmpty(`/sys/block/${loop}/loop/backing_file`)))
       .map((loop) => `device ${loop}`),
-    ...globSync(join(store, name, '2*/work/*')).map((path) => `directory ${path}`),
+    ...globSync(join(store, `../.dtest-work-${name}-*`)).map((path) => `directory ${path}`),
     ...(world === 'docker' ? await findDockerResources(name) : []),
   ];
 }

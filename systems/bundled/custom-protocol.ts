@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { readTextFile } from '../../core/host/text-file.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { System } from '../../core/system/system.ts';
 import {
@@ -70,7 +70,7 @@ function copyFiles(path: string): Code {
   const all = listImportedFiles(path);
   let top = dirname(path);
   while (!all.every((each) => each.startsWith(`${top}/`))) top = dirname(top);
-  const texts = all.map((each) => [relative(top, each), readFileSync(each, 'utf8')] as const);
+  const texts = all.map((each) => [relative(top, each), readTextFile(each)] as const);
   return {
     main: relative(top, path),
     files: { 'package.json': '{"type":"module"}', ...Object.fromEntries(texts) },

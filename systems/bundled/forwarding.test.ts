@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../api/plan/simulate.ts';
+import { simulate } from '../../api/evaluate/simulate.ts';
 import { planCommand } from '../../api/testing/plans.ts';
 
-it('a duplicate of a forwarded write is not both rejected and applied, also in an older plan', async () => {
+it('a duplicate of a forwarded write is not both rejected and applied', async () => {
   const plan = planCommand(
     'append --system chain --swarm wide --time 6s --set heartbeatMs=10 --set electionMs=40 ' +
       '--nemesis partition,ambush --nemesis-interval 300ms --seed 1',
   );
-  const { valid, reason } = (await simulate({ ...plan, revision: 3 })).results;
+  const { valid, reason } = (await simulate(plan)).results;
   expect(valid, reason).toBe('valid');
 });

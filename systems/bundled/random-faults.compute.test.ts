@@ -238,7 +238,7 @@ describe.each(suites)('$system under random faults', ({ system, variants, minTot
   it('is affected by each kind of fault, and by lost, duplicated and reordered messages', () => {
     const effective = runs
       .flatMap(({ results }) => results.faults)
-      .filter(({ effective = 0 }) => effective > 0)
+      .filter(({ effective }) => effective > 0)
       .map(({ fault }) => fault.split(':')[0]);
     expect(effective).toEqual(expect.arrayContaining(['partition', 'kill', 'power', 'pause']));
     for (const name of ['loss', 'duplication', 'reordering'] as const) {

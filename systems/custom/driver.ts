@@ -20,6 +20,7 @@ import { createProgramPool } from './clients/program-client.ts';
 import type { Query } from './clients/query.ts';
 import { runSetup } from './setup.ts';
 import { getClock } from './system-clock.ts';
+import { withReconnection } from './clients/reconnect.ts';
 import { createTextClient, createTextQuery } from './clients/text-client.ts';
 import { withTransactions } from './transactions.ts';
 
@@ -77,6 +78,7 @@ export function createDriver(
       definition.hasKeys === undefined && clients.keyUse !== undefined
         ? clients.keyUse.ignoresKeys(operations)
         : definition.hasKeys === false,
+    ignoresLease: ignoresLease(definition),
     reportsLeader: hasLeader(definition),
     connect,
     inspect,
@@ -123,6 +125,14 @@ const hiddenPeers = new Proxy<readonly ClusterPeer[]>([], {
   },
 });
 
+/** The request of a template, or the source of a function, shows whether it uses `leaseMs`. A program gets it anyway. */
+function ignoresLease({ client }: SystemDefinition<unknown>): boolean {
+  if (!('kind' in client)) return client.acquire?.toString().includes('leaseMs') === false;
+  if (client.kind === 'program') return false;
+  const { acquire } = client.kind === 'grpc' ? client.calls : client.requests;
+  return acquire !== undefined && !JSON.stringify(acquire).includes('{leaseMs}');
+}
+
 interface Clients {
   readonly operations: Driver['operations'];
   /** Absent if dtest cannot tell which operations use their key. */
@@ -145,7 +155,11 @@ export function createClients(
     return {
       keyUse,
       operations: toOperationNames(withTransactions(Object.keys(client))),
-      connect: (options) => Promise.resolve(createFunctionClient(client, options, keyUse)),
+      connect: (options) =>
+        withReconnection(
+          () => Promise.resolve(createFunctionClient(client, options, keyUse)),
+          options.clock,
+        ),
     };
   }
   if (client.kind === 'grpc') {
@@ -174,5 +188,9 @@ export function createClients(
     };
   }
   const pool = createProgramPool(client, cwd);
-  return { operations: toOperationNames(client.operations), ...pool };
+  return {
+    operations: toOperationNames(client.operations),
+    ...pool,
+    connect: (options) => withReconnection(() => pool.connect(options), options.clock),
+  };
 }

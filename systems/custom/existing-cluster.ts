@@ -46,7 +46,7 @@ export function createExistingCluster(
 
 /** Lists the nodes in order, each with its ID, name and address. */
 export function listExistingNodes(
-  at: NonNullable<SystemDefinition['at']>,
+  at: NonNullable<SystemDefinition['addresses']>,
 ): readonly { readonly id: NodeId; readonly name: string; readonly address: string }[] {
   const isNamed = !Array.isArray(at);
   const entries = Object.entries(at as Readonly<Record<string, string>>);

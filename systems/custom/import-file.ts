@@ -1,7 +1,8 @@
-import { readFileSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { type LoadFnOutput, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryUrl } from '../../core/entry-point.ts';
+import { readTextFile } from '../../core/host/text-file.ts';
 import { isObject } from '../../core/json.ts';
 import type { System } from '../../core/system/system.ts';
 
@@ -84,16 +85,34 @@ async function importInstance(
       const known = ownModules.get(url);
       if (known !== undefined) return { ...known, shortCircuit: true };
       const loaded = next(url, { ...context, ...detectFormat(url) });
-      if (ownUrls.has(url) && loaded.format?.startsWith('module') === true)
-        ownModules.set(url, loaded);
-      return loaded;
+      if (!ownUrls.has(url) || loaded.format?.startsWith('module') !== true) return loaded;
+      // Node.js decodes only UTF-8.
+      const decoded = { ...loaded, source: readTextFile(fileURLToPath(url)) };
+      ownModules.set(url, decoded);
+      return decoded;
     },
   });
+  let failure: unknown;
   try {
     return (await import(fileUrl)) as Record<string, unknown>;
+  } catch (error) {
+    failure = error;
   } finally {
     hooks.deregister();
   }
+  throw await addPosition(
+    failure,
+    [...ownUrls].filter((url) => ownModules.has(url)),
+  );
+}
+
+/** Adds the file and the line to a syntax error. */
+async function addPosition(error: unknown, moduleUrls: readonly string[]): Promise<unknown> {
+  if (!(error instanceof SyntaxError)) return error;
+  const { locateSyntaxError } = await import('./syntax-error.ts');
+  const position = locateSyntaxError(error, moduleUrls);
+  if (position === undefined) return error;
+  return new SyntaxError(`syntax error in ${position}: ${error.message}`, { cause: error });
 }
 
 function isOutsidePackages(url: string): boolean {
@@ -106,7 +125,7 @@ function isOutsidePackages(url: string): boolean {
  */
 function detectFormat(url: string): { readonly format?: string } {
   if (!/^file:.*\.[jt]s$/.test(url) || url.includes('/node_modules/')) return {};
-  const isModule = /^(?:import|export)\b/m.test(readFileSync(fileURLToPath(url), 'utf8'));
+  const isModule = /^(?:import|export)\b/m.test(readTextFile(fileURLToPath(url)));
   if (!isModule) return {};
   return { format: url.endsWith('.ts') ? 'module-typescript' : 'module' };
 }

@@ -1,6 +1,7 @@
-import { readFile, readdir, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
+import { readTextFile } from '../../core/host/text-file.ts';
 import type {
   KubernetesDeployment,
   ManifestValues,
@@ -135,8 +136,21 @@ export async function renderManifest(
   const words = parseCommand(manifest).map(fill);
   const files = await Promise.all(words.map((word) => listFiles(resolve(cwd, word))));
   if (files.includes(null)) return runCommand(words, cwd);
-  const texts = await Promise.all(files.flatMap((each) => each ?? []).map(readManifestFile));
-  return texts.map(fill).join('\n---\n');
+  const texts: string[] = [];
+  for (const path of files.flatMap((each) => each ?? [])) {
+    const text = fill(readManifestFile(path));
+    await assertYaml(text, path);
+    texts.push(text);
+  }
+  return texts.join('\n---\n');
+}
+
+/** Once the files are joined, an error could name neither its file nor its line. */
+async function assertYaml(text: string, path: string): Promise<void> {
+  const { parseAllDocuments } = await import('yaml');
+  const documents = parseAllDocuments(text, { version: '1.1', uniqueKeys: false });
+  const [error] = documents.flatMap(({ errors }) => errors);
+  if (error !== undefined) throw new Error(`expected YAML in ${path}: ${error.message}`);
 }
 
 /** Leaves `${name}` and `{{name}}` alone, which belong to shell scripts and templates. */
@@ -157,15 +171,17 @@ async function listFiles(path: string): Promise<readonly string[] | null> {
   return names.sort().map((name) => join(path, name));
 }
 
-async function readManifestFile(path: string): Promise<string> {
+function readManifestFile(path: string): string {
   if (/[\\/](?:Chart|kustomization)\.ya?ml$/.test(path)) {
     throw new Error(
       `expected plain manifests, got ${path}; set \`kubernetes.manifest\` to a command, such as 'helm template ./chart -n {namespace}' or 'kubectl kustomize ./overlay'`,
     );
   }
-  return readFile(path, 'utf8').catch((cause: unknown) => {
+  try {
+    return readTextFile(path);
+  } catch (cause) {
     throw new Error(`expected a manifest in ${path}: ${messageOf(cause)}`, { cause });
-  });
+  }
 }
 
 async function runCommand([file = '', ...args]: readonly string[], cwd: string): Promise<string> {

@@ -28,7 +28,6 @@ export function createSystemFromDefinition(definition: SystemDefinition<unknown>
   return buildSystem(defineSystem(definition), { directory: process.cwd() });
 }
 
-/** Imports the YAML parser only if the definition uses Compose. */
 async function buildSystem(definition: SystemDefinition<unknown>, origin: Origin): Promise<System> {
   discoverInDefinition(definition, [origin.directory, process.cwd(), origin.file?.path ?? '']);
   if (definition.compose === undefined) return createCustomSystem(definition, origin, null);

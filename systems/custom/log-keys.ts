@@ -7,26 +7,31 @@ import { translateOperations } from '../../core/workload/translate-operations.ts
 const multiLogOperations = ['poll', 'commit_offsets', 'list_committed_offsets'];
 
 /**
- * In an existing cluster every key has the run's prefix, which is all that an operation without a
- * key gets. This adds it to the names of logs too, so that a run never touches the owner's logs.
+ * An operation without a key gets the start of the run's keys, or in an existing cluster their prefix.
+ * This moves the names of logs there too, so that a run never touches the owner's logs.
  */
-export function withPrefixedLogs(system: System): System {
+export function withUnusedLogs(system: System): System {
   const { driver } = system;
-  const connect = translateOperations(driver, invokeWithPrefix);
-  return { ...system, driver: { ...driver, connect } };
+  const connect = translateOperations(driver, invokeOnUnusedLogs);
+  return {
+    ...system,
+    driver: { ...driver, connect, ignoresKeys: () => driver.ignoresKeys?.(['send']) },
+  };
 }
 
-async function invokeWithPrefix(client: Client, op: Op): Promise<Outcome> {
-  if (!multiLogOperations.includes(op.op)) return client.invoke(op);
-  const prefix = String(op.key ?? '');
-  const outcome = await client.invoke({
-    ...op,
-    value: renameLogs(op.value, (log) => prefix + log),
-  });
-  if (outcome.phase !== 'ok') return outcome;
-  const removePrefix = (log: string): string =>
-    log.startsWith(prefix) ? log.slice(prefix.length) : log;
-  return { ...outcome, value: renameLogs(outcome.value, removePrefix) };
+async function invokeOnUnusedLogs(client: Client, op: Op): Promise<Outcome> {
+  const { key: first } = op;
+  if (first === undefined || !multiLogOperations.includes(op.op)) return client.invoke(op);
+  const move = (log: string): string =>
+    typeof first === 'number' ? String(first + Number(log)) : first + log;
+  const moveBack = (log: string): string => {
+    if (typeof first === 'number') return Number(log) >= first ? String(Number(log) - first) : log;
+    return log.startsWith(first) ? log.slice(first.length) : log;
+  };
+  const outcome = await client.invoke({ ...op, value: renameLogs(op.value, move) });
+  return outcome.phase === 'ok'
+    ? { ...outcome, value: renameLogs(outcome.value, moveBack) }
+    : outcome;
 }
 
 /** Renames the members of an array of logs, or the keys of an object by log. */

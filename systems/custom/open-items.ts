@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { readTextFile } from '../../core/host/text-file.ts';
 import type { SourceFile } from '../../core/system/system.ts';
 
 /** A line of a system file in which `dtest init` left a placeholder. */
@@ -20,7 +20,7 @@ const advice = {
 /** Finds the placeholders that are still in a system file. */
 export function findOpenItems(file: SourceFile | undefined): readonly OpenItem[] {
   if (file === undefined) return [];
-  return readFileSync(file.path, 'utf8')
+  return readTextFile(file.path)
     .split('\n')
     .flatMap((line, at) => {
       const left = /'(?:\.\/your-path\/program|\w+ \/your-path\/|YourMethod )/.exec(line)?.[0];

@@ -1,4 +1,8 @@
-import { discoverInEnvironment, discoverSecrets } from '../../core/secrets/discover.ts';
+import {
+  discoverByValue,
+  discoverInEnvironment,
+  discoverSecrets,
+} from '../../core/secrets/discover.ts';
 import { addPublicTexts } from '../../core/secrets/mask.ts';
 import type { Launch } from '../../core/system/system.ts';
 import type { ComposeProject } from './compose/project.ts';
@@ -37,6 +41,7 @@ export function discoverInCompose({ nodes, companions }: ComposeProject): void {
   const containers = [...nodes.values(), ...companions];
   addPublicTexts(containers.flatMap(({ name, image }) => [name, image]));
   discoverSecrets(containers);
+  for (const { environment } of containers) discoverByValue(environment);
 }
 
 /** Learns the secrets in what a definition computes for each node, before the node starts. */
@@ -48,7 +53,11 @@ export function discoverInLaunch(launch: Launch): Launch {
   return {
     ...launch,
     command: (...place) => discover(launch.command(...place)),
-    environment: (...place) => discover(launch.environment?.(...place) ?? {}),
+    environment(...place) {
+      const variables = launch.environment?.(...place) ?? {};
+      discoverByValue(variables);
+      return discover(variables);
+    },
     files: (...place) => discover(launch.files?.(...place) ?? {}),
   };
 }

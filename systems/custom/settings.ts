@@ -1,4 +1,3 @@
-import { fieldAliases, resolveAliases } from '../../core/options/aliases.ts';
 import { oneOf, integerSetting } from '../../core/options/setting-kinds.ts';
 import { addPublicTexts, mask } from '../../core/secrets/mask.ts';
 import { isSecretName } from '../../core/secrets/positions.ts';
@@ -46,7 +45,7 @@ export function markSecretSettings(
 
 function normalizeChoice(given: Choice | DescribedChoice): DescribedChoice {
   const isDescribed = typeof given === 'object' && 'choice' in given;
-  return isDescribed ? resolveAliases(given, fieldAliases.setting) : { choice: given };
+  return isDescribed ? given : { choice: given };
 }
 
 function createStringSetting(name: string, summary: string, defaultValue: string): SettingSpec {

@@ -1,6 +1,7 @@
 import { addAbortListener } from 'node:events';
 import { execa } from 'execa';
 import { killAfterExit } from '../../core/host/watchdog.ts';
+import { maxResponseBytes } from './response-limit.ts';
 
 /** How a shell command ended. */
 export interface ShellResult {
@@ -9,8 +10,6 @@ export interface ShellResult {
   readonly stdout: string;
   readonly stderr: string;
 }
-
-const maxOutputLength = 100_000;
 
 /**
  * Runs a command line with Bash. It is killed with its descendants when the signal aborts or it
@@ -43,7 +42,7 @@ export async function runShellCommand(
   for (const name of ['stdout', 'stderr'] as const) {
     child[name].setEncoding('utf8').on('data', (part: string) => {
       output[name] += part;
-      if (output[name].length > maxOutputLength) kill();
+      if (output[name].length > maxResponseBytes) kill();
     });
   }
   using _listener = addAbortListener(signal, kill);

@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
+import { readTextFile } from '../../core/host/text-file.ts';
 import type { SourceFile } from '../../core/system/system.ts';
 
 /** Hashes the current contents of a file and of its relative imports. */
 export function hashSourceFile(path: string): SourceFile {
   const hash = createHash('sha256');
-  for (const each of listImportedFiles(path)) hash.update(`${readFileSync(each, 'utf8')}\0`);
+  for (const each of listImportedFiles(path)) hash.update(`${readTextFile(each)}\0`);
   return { path, sha256: hash.digest('hex') };
 }
 
@@ -36,8 +37,6 @@ export function importsPackages(path: string): boolean {
 
 /** Also finds false positives, for example in comments. An extra one is harmless. */
 function listSpecifiers(path: string): readonly string[] {
-  const imports = readFileSync(path, 'utf8').matchAll(
-    /(?:from|import)\s*\(?\s*['"]([^'"\n]+)['"]/g,
-  );
+  const imports = readTextFile(path).matchAll(/(?:from|import)\s*\(?\s*['"]([^'"\n]+)['"]/g);
   return [...imports].map(([, specifier = '']) => specifier);
 }

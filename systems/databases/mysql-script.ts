@@ -32,7 +32,7 @@ export function splitMysqlScript(script: string): readonly string[] {
 }
 
 function createPattern(delimiter: string): RegExp {
-  const end = delimiter === ';' ? '' : `(?<end>${delimiter.replaceAll(/\W/g, '\\$&')})|`;
+  const end = delimiter === ';' ? '' : `(?<end>${RegExp.escape(delimiter)})|`;
   return new RegExp(`${end}${directive}|${inert}|\\*/`, 'gim');
 }
 

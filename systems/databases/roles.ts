@@ -1,9 +1,9 @@
 // The database roles. Every system file loads this module, so the drivers load on demand.
 // cspell:ignore mysqlx securebits
 import { globSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
 import type { Address } from '../../core/cluster/cluster.ts';
+import { readTextFile } from '../../core/host/text-file.ts';
 import { assertKnown } from '../../core/options/nearest.ts';
 import type { DatabaseEngine, RoleDefinition } from '../custom/definition.ts';
 import { toRoleEndpoint } from '../custom/database-role.ts';
@@ -146,9 +146,9 @@ function createRole(options: DatabaseOptions, product: Product): RoleDefinition 
         await setup?.(toRoleEndpoint(parseServerAddress(at, product), at));
         return;
       }
-      const text = await readFile(resolve(directory, setup), 'utf8');
+      const text = readTextFile(resolve(directory, setup));
       // pg_dump frames its output with these commands of psql.
-      const script = text.replaceAll(/^\uFEFF|^\\(?:un)?restrict \w+\r?$/gm, '');
+      const script = text.replaceAll(/^\\(?:un)?restrict \w+\r?$/gm, '');
       if (protocol === 'mysql') await run(at, ...splitMysqlScript(script));
       else if (!(await runPsql(at, script, setup))) await run(at, script);
     },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../core/history/event.ts';
 import type { GeneratorContext, OpGenerator } from '../../core/workload/generator.ts';
@@ -26,8 +26,8 @@ function drawn(generator: OpGenerator, count: number, context = contextAt(0)) {
 }
 
 describe('combinators', () => {
-  it('a limit lets exactly that many operations through', () => {
-    fc.assert(
+  it('a limit lets exactly that many operations through', async () => {
+    await fc.assert(
       fc.property(fc.nat(50), (count) => {
         const ops = drawn(
           limit(
@@ -46,8 +46,8 @@ describe('combinators', () => {
     expect(drawn(generator, 10).map(({ op }) => op.key)).toEqual([1, 2, 3]);
   });
 
-  it('a mix uses up every part', () => {
-    fc.assert(
+  it('a mix uses up every part', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.array(fc.nat(5), { maxLength: 5 }), (seed, sizes) => {
         const parts = sizes.map((size, part) =>
           sequence(Array.from({ length: size }, () => read(part))),

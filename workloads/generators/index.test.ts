@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op, OpEvent } from '../../core/history/event.ts';
 import type { OpGenerator } from '../../core/workload/generator.ts';
@@ -46,29 +46,32 @@ function perform(first: OpGenerator, seed: number): OpEvent[] {
   return events;
 }
 
-function forAllOrders(generator: OpGenerator, check: (events: readonly OpEvent[]) => void): void {
-  fc.assert(fc.property(fc.nat(), (seed) => check(perform(generator, seed))));
+async function forAllOrders(
+  generator: OpGenerator,
+  check: (events: readonly OpEvent[]) => void,
+): Promise<void> {
+  await fc.assert(fc.property(fc.nat(), (seed) => check(perform(generator, seed))));
 }
 
 const invocations = (events: readonly OpEvent[]) =>
   events.filter(({ phase }) => phase === 'invoke');
 
 describe('in any order of completions', () => {
-  it('a phase begins only when all operations of the previous one have completed', () => {
+  it('a phase begins only when all operations of the previous one have completed', async () => {
     const parts = ['a', 'b', 'c'].map((name) =>
       limit(
         4,
         endless(() => op(name)),
       ),
     );
-    forAllOrders(phases(parts), (events) => {
+    await forAllOrders(phases(parts), (events) => {
       expect(events.map((event) => event.op).join('')).toMatch(/^a{8}b{8}c{8}$/);
     });
   });
 
-  it('each worker goes through its own copy of a generator, and all learn of the end', () => {
+  it('each worker goes through its own copy of a generator, and all learn of the end', async () => {
     const own = phases([untilOk(op('read', 1)), untilOk(op('read', 2))]);
-    forAllOrders(eachWorker(own), (events) => {
+    await forAllOrders(eachWorker(own), (events) => {
       const successes = events.filter(({ phase }) => phase === 'ok');
       const byWorker = Map.groupBy(successes, ({ process }) => process % workers).values();
       expect([...byWorker].map((each) => each.map(({ value }) => value))).toEqual([
@@ -79,7 +82,7 @@ describe('in any order of completions', () => {
     });
   });
 
-  it('a stateful generator learns each outcome with the worker that had it', () => {
+  it('a stateful generator learns each outcome with the worker that had it', async () => {
     const oneAtATime = stateful({
       init: { holder: null as number | null, done: 0 },
       next: ({ holder, done }, { worker }) => {
@@ -91,14 +94,14 @@ describe('in any order of completions', () => {
           ? { holder: null, done: state.done + Number(phase === 'ok') }
           : state,
     });
-    forAllOrders(oneAtATime, (events) => {
+    await forAllOrders(oneAtATime, (events) => {
       expect(events.filter(({ phase }) => phase === 'ok').map(({ value }) => value)).toEqual([
         0, 1, 2, 3, 4,
       ]);
     });
   });
 
-  it('a sleep and a time limit count from the start of their phase', () => {
+  it('a sleep and a time limit count from the start of their phase', async () => {
     const generator = phases([
       sequence([op('a')]),
       sleep(50),
@@ -107,7 +110,7 @@ describe('in any order of completions', () => {
         endless(() => op('b')),
       ),
     ]);
-    forAllOrders(generator, (events) => {
+    await forAllOrders(generator, (events) => {
       const times = invocations(events)
         .slice(1)
         .map(({ timeNs }) => timeNs / 1e6);
@@ -116,9 +119,9 @@ describe('in any order of completions', () => {
     });
   });
 
-  it('a mix keeps a separate state for a generator that is listed twice', () => {
+  it('a mix keeps a separate state for a generator that is listed twice', async () => {
     const two = sequence([op('a', 1), op('a', 2)]);
-    forAllOrders(mix([two, two, sleep(20)]), (events) => {
+    await forAllOrders(mix([two, two, sleep(20)]), (events) => {
       expect(
         invocations(events)
           .map(({ value }) => value)

@@ -1,6 +1,7 @@
 import type { Workload } from '../../core/workload/workload.ts';
 import { register, getValueAfter } from '../register.ts';
 import { rotatingKeys } from '../rotating-keys.ts';
+import { listRegisterCases } from '../smoke-cases.ts';
 
 /**
  * The registers of Maelstrom's `lin-kv`. No cas expects null: an absent key is an error there, and
@@ -12,6 +13,10 @@ export const linKv: Workload = {
   summary: 'read, write and cas on keys, checked for linearizability',
   dialect: 'maelstrom',
   defaultFaults: ['partition', 'pause'],
+  smokeCases: (options) =>
+    listRegisterCases(register.operations)(options).filter(({ steps }) =>
+      steps.every(({ ifRefused }) => ifRefused === undefined),
+    ),
   generator: (options) =>
     rotatingKeys(options, {
       op({ key, seen }, fresh, rng) {

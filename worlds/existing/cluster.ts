@@ -23,7 +23,7 @@ export function attachToCluster({
     return createExistingNode(id, addresses, actions);
   });
   return {
-    world: 'there',
+    world: 'existing',
     nodes,
     network: createHookNetwork(actions, nodes),
     facts: {},

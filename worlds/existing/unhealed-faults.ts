@@ -23,6 +23,9 @@ export interface FaultRecord extends UnhealedFaults {
   readonly nodes: readonly NodeId[];
 }
 
+/** Records outlive an installation of dtest, and a fault whose record is not found is never healed. */
+const recordsDirectory = 'there';
+
 export const noFaults: UnhealedFaults = { links: false, paused: [], killed: [], custom: [] };
 
 /** Formats unhealed faults: `cut links, paused n1, killed n2, n3`. Empty if there are none. */
@@ -37,7 +40,7 @@ export function describeFaults({ links, paused, killed, custom = [] }: UnhealedF
 
 /** Reads the saved records of unhealed faults on existing clusters. */
 export async function readFaultRecords(stateDir: string): Promise<readonly FaultRecord[]> {
-  const directory = await ensureStateDirectory(stateDir, 'there');
+  const directory = await ensureStateDirectory(stateDir, recordsDirectory);
   const names = (await readdir(directory)).filter((name) => name.endsWith('.json'));
   return Promise.all(
     names.map(
@@ -48,7 +51,7 @@ export async function readFaultRecords(stateDir: string): Promise<readonly Fault
 
 /** Writes the record atomically, or removes it if no fault is left. */
 export async function saveFaultRecord(stateDir: string, record: FaultRecord): Promise<void> {
-  const path = join(await ensureStateDirectory(stateDir, 'there'), `${record.runId}.json`);
+  const path = join(await ensureStateDirectory(stateDir, recordsDirectory), `${record.runId}.json`);
   if (describeFaults(record) === '') {
     await rm(path, { force: true });
     return;

@@ -13,7 +13,7 @@ import { withHealing } from './self-healing.ts';
  */
 export function createExistingWorld(stateDir: string): World {
   return {
-    name: 'there',
+    name: 'existing',
     unavailable: () => Promise.resolve(null),
     clean: (options) => cleanExisting(options, stateDir),
     async start(options) {

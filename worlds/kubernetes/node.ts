@@ -6,6 +6,7 @@ import type { PodControl, PodRemoval } from '../../core/system/kubernetes.ts';
 import type { DataDirectory, Stoppable, Upgradable } from '../../core/cluster/real-node.ts';
 import { type ContainerHistory, type ContainerRun, wasKilled } from './container-history.ts';
 import { KubectlError } from './kubectl.ts';
+import { hasCondition } from './resources.ts';
 import type { Deadline } from './lifecycle.ts';
 import { losesDataWithPod } from './manifest.ts';
 import {
@@ -194,8 +195,8 @@ async function evictPod(options: PodNodeOptions): Promise<PodRemoval | null> {
       input: JSON.stringify(eviction),
     });
   } catch (error) {
-    if (!(error instanceof KubectlError) || !error.detail.includes('disruption budget'))
-      throw error;
+    // The status is 429 if a budget is used up, and 500 if "more than one PodDisruptionBudget" applies.
+    if (!(error instanceof KubectlError) || !/disruption ?budget/i.test(error.detail)) throw error;
     return null;
   }
   state.isDeletionRequested = true;
@@ -215,6 +216,7 @@ async function waitForPod(options: PodNodeOptions): Promise<PodState> {
 function trackRemoval(state: PodState, options: PodNodeOptions): PodRemoval {
   const run = findLiveRun(options);
   return {
+    wasReady: hasCondition(state.pod, 'Ready'),
     async waitForExit() {
       await waitForPodEnd(state, options, () => run?.endedMs !== undefined || state.isDeleted);
       return run === undefined || !wasKilled(run);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mechanisms, probePort, probeScript } from './link-rules.ts';
 
@@ -10,12 +10,12 @@ describe('the mechanisms', () => {
     expect([...named.keys()]).toEqual(['nft', 'iptables', 'iptables-legacy']);
   });
 
-  it.each(mechanisms)('of $name drop packets only from cut peers', (mechanism) => {
+  it.each(mechanisms)('of $name drop packets only from cut peers', async (mechanism) => {
     const address = fc.integer({ min: 2, max: 250 }).map((last) => `10.208.0.${String(last)}`);
     const peersAndCut = fc
       .uniqueArray(address, { maxLength: 9 })
       .chain((peers) => fc.tuple(fc.constant(peers), fc.subarray(peers)));
-    fc.assert(
+    await fc.assert(
       fc.property(peersAndCut, ([peers, cut]) => {
         const script = mechanism.apply({ peers, cut: new Set(cut) });
         const dropsAll = script

@@ -1,18 +1,18 @@
 import { execa } from 'execa';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createResultReader, frameScript } from './shell.ts';
 
 const word = 'dtest-0123456789abcdef';
 
 describe('the results of shell scripts', () => {
-  it('are separated however the output is chunked', () => {
+  it('are separated however the output is chunked', async () => {
     const answer = fc.record({
       output: fc.string().filter((text) => !text.includes(word)),
       code: fc.integer({ min: 0, max: 255 }),
     });
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(answer), cuts, (answers, sizes) => {
         const reader = createResultReader(word);
         const output = answers

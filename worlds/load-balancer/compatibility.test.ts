@@ -11,7 +11,7 @@ describe('a load balancer', () => {
     ['fits the world local', raft!, 'local', null],
     ['fits the world docker', raft!, 'docker', null],
     ['has no sockets in the simulator', raft!, 'sim', /no sockets/],
-    ['is not put before what runs already', raft!, 'there', /existing cluster/],
+    ['is not put before what runs already', raft!, 'existing', /existing cluster/],
     ['hides nodes from clients that ask all of them', redlock!, 'local', /connects to all nodes/],
   ] as const)('%s', (_, system, world, expected) => {
     const unsupportedReason = whyNoLoadBalancer(system, world);

@@ -1,4 +1,3 @@
-import { rmdir } from 'node:fs/promises';
 import { messageOf } from '../../core/message-of.ts';
 import type { CleanOptions } from '../../core/cluster/world.ts';
 import { isOrphaned } from '../shared/orphans.ts';
@@ -9,6 +8,7 @@ import { findMarkedProcesses, removeMarkedDirectory } from './run-mark.ts';
 import { findSegments, removeSegments } from './shared-memory.ts';
 import { removeThrottles } from './storage/throttle.ts';
 import { unmountVolume } from './storage/volume.ts';
+import { removeEmptyWorkDirectory } from './work-directory.ts';
 
 /**
  * Kills the processes and removes the files of runs whose dtest has died. Returns one line per
@@ -85,7 +85,6 @@ async function removeDirectories({ runId, mark, folders, workDir }: RunRecord): 
     if (await removeMarkedDirectory(directory, mark))
       lines.push(`removed ${directory} of run ${runId}`);
   }
-  // The caller's work directory is removed only if it is empty.
-  await rmdir(workDir).catch(() => undefined);
+  await removeEmptyWorkDirectory(workDir);
   return lines;
 }

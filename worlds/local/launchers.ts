@@ -1,5 +1,6 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { readTextFile } from '../../core/host/text-file.ts';
 
 /** Programs that start the node elsewhere or as another user, and so outside its namespace. */
 const launchers = /(^|[\s/;&|(])(docker|docker-compose|podman|nerdctl|sudo|ssh|systemd-run)\s/;
@@ -21,7 +22,7 @@ function readShellScript(path: string): string {
   try {
     const stats = statSync(path);
     if (!stats.isFile() || stats.size > maxScriptBytes) return '';
-    const text = readFileSync(path, 'utf8');
+    const text = readTextFile(path);
     const isScript = path.endsWith('.sh') || shellShebang.test(text);
     return isScript ? text.replaceAll(/(^|\s)#.*/g, '$1') : '';
   } catch {

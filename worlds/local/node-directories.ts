@@ -1,11 +1,10 @@
-import { accessSync, constants } from 'node:fs';
 import { chmod, mkdir, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
 import { dataDirOf } from './node-config.ts';
 import { createMarkedDirectory } from './run-mark.ts';
+import { findTemporaryRoot } from './temporary-root.ts';
 import { createWorkingCopy, getWorkingCopy } from './working-copy.ts';
 
 /** Lists the paths that `createNodeDirectories` creates. */
@@ -38,15 +37,4 @@ export async function createNodeDirectories(options: WorldOptions, mark: string)
 function findTemporaryPath(id: NodeId, { system }: WorldOptions, mark: string): string | undefined {
   if (system.launch.databases?.some(({ server }) => server === id) !== true) return undefined;
   return resolve(findTemporaryRoot(), `dtest-${mark}-${id}`);
-}
-
-/** Prefers /var/tmp, because /tmp may be in memory, where fsync is free. */
-function findTemporaryRoot(): string {
-  if (process.env.TMPDIR) return tmpdir();
-  try {
-    accessSync('/var/tmp', constants.W_OK);
-    return '/var/tmp';
-  } catch {
-    return tmpdir();
-  }
 }

@@ -10,6 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { createWorkDirectory } from './work-directory.ts';
 import { createWorkingCopy, listWrittenFiles } from './working-copy.ts';
 
 it('copies a project without its runs, and tells what a node wrote', async () => {
@@ -21,8 +22,9 @@ it('copies a project without its runs, and tells what a node wrote', async () =>
     writeFileSync(join(source, path), 'old');
     utimesSync(join(source, path), 1, 1);
   }
-  const copy = join(source, run, 'work');
+  const copy = join(await createWorkDirectory(join(source, 'store'), 'now'), 'work');
   await createWorkingCopy(source, copy);
+  expect(readdirSync(copy)).toEqual(['a.js', 'node_modules', 'state', 'store']);
   expect(readdirSync(join(copy, 'store'), { recursive: true })).toEqual(['c.go', 'rw']);
   writeFileSync(join(copy, 'state'), 'new');
   expect(await listWrittenFiles(copy, 2000)).toEqual(['state']);

@@ -5,6 +5,7 @@ import { copyFile, mkdir, readdir, stat, symlink, utimes } from 'node:fs/promise
 import { join } from 'node:path';
 import { containsPath } from '../../core/host/contains-path.ts';
 import { listFiles } from './data-files.ts';
+import { workDirectoryPrefix } from './work-directory.ts';
 
 const maxBytes = 500_000_000;
 const minLinkedBytes = 200_000;
@@ -64,11 +65,11 @@ function holdsDependencies(path: string, name: string): boolean {
   return linkedDirectories.test(name) || existsSync(join(path, 'pyvenv.cfg'));
 }
 
-/** The results of runs, including the one in progress, may be inside the source. */
+/** Results and the work directories of runs, including the one in progress, may be inside the source. */
 function isRunDirectory(path: string, name: string, target: string): boolean {
-  return containsPath(path, target)
-    ? existsSync(join(path, 'test.json')) || name.startsWith('dtest-')
-    : /^\d{4}-\d\d-\d\dT/.test(name) && existsSync(join(path, 'test.json'));
+  if (name.startsWith(workDirectoryPrefix)) return true;
+  if (containsPath(path, target)) return name.startsWith('dtest-');
+  return /^\d{4}-\d\d-\d\dT/.test(name) && existsSync(join(path, 'test.json'));
 }
 
 /** Resolves with the number of bytes copied. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rngOf } from '../../core/math/rng.ts';
 import { openWal } from '../../bundled/server/wal/wal.ts';
@@ -118,8 +118,8 @@ function maySurvive(file: ModelFile, left: readonly number[]): boolean {
 }
 
 describe('a drive', () => {
-  it('matches the reference model, also after a power loss', () => {
-    fc.assert(
+  it('matches the reference model, also after a power loss', async () => {
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 14 }), fc.nat(), (acts, seed) => {
         const disk = createDrive();
         const model: Model = { kernel: new Map(), possible: [new Map<string, ModelFile>()] };
@@ -238,7 +238,7 @@ describe('the write-ahead log on a drive', () => {
   it('loses nothing that it reported durable, whenever power fails', async () => {
     let unique = 0;
     await fc.assert(
-      fc.asyncProperty(fc.array(round, { maxLength: 5 }), fc.nat(), async (rounds, seed) => {
+      fc.property(fc.array(round, { maxLength: 5 }), fc.nat(), async (rounds, seed) => {
         const rng = rngOf(seed);
         const disk = createDrive();
         let base: Kept = { snapshot: undefined, records: [] };

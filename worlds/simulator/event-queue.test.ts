@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type QueuedEvent, createEventQueue } from './event-queue.ts';
 
@@ -11,8 +11,8 @@ const steps = fc.array(
 );
 
 describe('the event queue', () => {
-  it('agrees with a stably sorted array, also if a timer is canceled late or twice', () => {
-    fc.assert(
+  it('agrees with a stably sorted array, also if a timer is canceled late or twice', async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const queue = createEventQueue();
         const timers: QueuedEvent[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLocalClock } from './local-clock.ts';
 import { type Simulation, createSimulation } from './virtual-time.ts';
@@ -39,7 +39,7 @@ describe('a local clock', () => {
       fc.record({ passMs: fc.nat(1000) }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(act, { maxLength: 20 }), async (acts) => {
+      fc.property(fc.array(act, { maxLength: 20 }), async (acts) => {
         const time = createSimulation();
         const clock = createLocalClock(time, { offsetMs: 0, rate: 1, skewMs: 0 });
         let lastMs = clock.nowMs();

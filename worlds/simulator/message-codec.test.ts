@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createCopyingCodec } from './message-codec.ts';
 
@@ -13,8 +13,8 @@ const plain = fc
   .map((text): unknown => JSON.parse(text));
 
 describe('messages between simulated nodes', () => {
-  it('arrive unchanged, whether copied or encoded', () => {
-    fc.assert(
+  it('arrive unchanged, whether copied or encoded', async () => {
+    await fc.assert(
       fc.property(plain, (message) => {
         const codec = createCopyingCodec();
         for (let at = 0; at < many; at++) {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo } from 'node:net';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { addSecret } from '../../core/secrets/mask.ts';
 import type {
@@ -14,7 +14,7 @@ import type {
 import { eventually } from '../../core/testing/eventually.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { encodePacket } from './mysql/packets.ts';
-import { askIsolation } from './postgres/describe.ts';
+import { askIsolation } from './postgres/failures.ts';
 import { createProxySet } from './proxies.ts';
 import {
   type Turn,
@@ -61,25 +61,20 @@ describe.concurrent.each(protocols)('a proxy for %s', (protocol) => {
     ['at random', pieces, 200],
   ])('finds the statements of streams that are split %s', async (_, splits, runs) => {
     const conversation = conversations[protocol];
-    const property = fc.asyncProperty(
-      conversation,
-      conversation,
-      splits,
-      async (early, late, sizes) => {
-        await using pair = await openProxiedPair(protocol);
-        await play(pair, early, sizes);
-        const lines: string[] = [];
-        pair.proxies.intercept(recordInto(lines));
-        const intercepted = late.slice(protocol === 'postgres' ? postgresHandshake.length : 0);
-        await play(pair, intercepted, sizes);
-        // A body that takes long to arrive is not waited for.
-        const normalize = (line: string): string =>
-          protocol === 'http' ? line.replace(/\|.*?\|/, '|') : line;
-        const expected = intercepted.flatMap((turn) => turn.expected ?? []);
-        expect(lines.map(normalize)).toEqual(expected.map(normalize));
-        expect(pair.proxies.listOpaqueConnections()).toEqual([]);
-      },
-    );
+    const property = fc.property(conversation, conversation, splits, async (early, late, sizes) => {
+      await using pair = await openProxiedPair(protocol);
+      await play(pair, early, sizes);
+      const lines: string[] = [];
+      pair.proxies.intercept(recordInto(lines));
+      const intercepted = late.slice(protocol === 'postgres' ? postgresHandshake.length : 0);
+      await play(pair, intercepted, sizes);
+      // A body that takes long to arrive is not waited for.
+      const normalize = (line: string): string =>
+        protocol === 'http' ? line.replace(/\|.*?\|/, '|') : line;
+      const expected = intercepted.flatMap((turn) => turn.expected ?? []);
+      expect(lines.map(normalize)).toEqual(expected.map(normalize));
+      expect(pair.proxies.listOpaqueConnections()).toEqual([]);
+    });
     await fc.assert(property, { numRuns: tries(runs) });
   });
 
@@ -103,7 +98,7 @@ describe.concurrent.each(protocols)('a proxy for %s', (protocol) => {
 
   it('delivers any bytes, and the end of the stream after them', async () => {
     const damaged = fc.tuple(conversations[protocol], fc.nat(), fc.uint8Array({ maxLength: 9 }));
-    const property = fc.asyncProperty(damaged, async ([turns, position, noise]) => {
+    const property = fc.property(damaged, async ([turns, position, noise]) => {
       await using pair = await openProxiedPair(protocol);
       pair.proxies.intercept({});
       const [first = toTurn('', '')] = turns;

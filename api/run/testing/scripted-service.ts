@@ -31,8 +31,8 @@ const { ID: id = '', DATA_DIR: dataDir = '', MARKS_DIR: marksDir = '', PEERS = '
 const behavior = process.env.BEHAVIOR as Behavior;
 const peers = PEERS.split(',').filter((url) => url !== '');
 const dataFile = join(dataDir, 'values.jsonl');
-/** The baseline writes this value and greater ones. */
-const firstBaselineValue = 1000;
+/** The baseline uses this key and greater ones. */
+const firstBaselineKey = 2_100_000_000;
 const retryMs = 100;
 
 const lines = existsSync(dataFile) ? readFileSync(dataFile, 'utf8').trim().split('\n') : [];
@@ -100,7 +100,7 @@ if (behavior === 'takes-over' && id === 'n2') {
 
 createServer((request, response) => {
   const [, route, key = '', value] = (request.url ?? '').split('/');
-  if (route === 'put' && id === 'n2' && Number(value) < firstBaselineValue) misbehave();
+  if (route === 'put' && id === 'n2' && Number(key) < firstBaselineKey) misbehave();
   if (route !== 'ping' && !isServing) response.statusCode = 503;
   else if (route === 'put') write(key, Number(value));
   response.end(isServing ? JSON.stringify({ value: values.get(key) ?? null }) : 'not the primary');

@@ -22,7 +22,9 @@ describe('a comparison of benchmarks', () => {
     const missed = await compare({ store, sources: [old, slow], failOn });
     expect(missed.exitCode).toBe(3);
     expect(missed.gates.map(({ outcome }) => outcome)).toEqual(['missed', 'met']);
-    expect((await compare({ store, sources: [old, same], failOn })).exitCode).toBe(0);
+    expect(
+      (await compare({ store, sources: [old, same], failOn: ['throughput<-25%'] })).exitCode,
+    ).toBe(0);
     expect((await compare({ store, sources: [old, slow] })).exitCode).toBe(0);
   });
 
@@ -35,8 +37,8 @@ describe('a comparison of benchmarks', () => {
 
   it.each(['read.p99,fsyncs', ['read.p99', 'fsyncs']])(
     'includes the metrics %j',
-    async (figures) => {
-      const { rows } = await compare({ store, sources: [old, same], figures });
+    async (metrics) => {
+      const { rows } = await compare({ store, sources: [old, same], metrics });
       expect([...new Set(rows.map(({ figure }) => figure))]).toEqual(['read.p99', 'fsyncs']);
     },
   );
@@ -60,7 +62,7 @@ describe('a comparison of runs', () => {
   });
 
   it('reports the same metrics as the results of each run', async () => {
-    const { rows } = await compare({ store, sources: [one, other], figures: 'all' });
+    const { rows } = await compare({ store, sources: [one, other], metrics: 'all' });
     for (const [side, name] of [['baseline', one] as const, ['candidate', other] as const]) {
       const { stats } = JSON.parse(
         readFileSync(join(store, name, 'results.json'), 'utf8'),

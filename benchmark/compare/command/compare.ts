@@ -3,7 +3,7 @@ import { compareRuns } from '../compare-runs.ts';
 import { buildOverlayCharts, shortenLabels } from '../comparison-charts.ts';
 import type { ComparisonCriteria } from '../build-comparison.ts';
 import type { BenchCharts } from '../../../reports/benchmark/charts.ts';
-import type { Comparison } from '../../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../../core/run/comparison.ts';
 import { runCharts } from '../../../reports/comparison/run-charts.ts';
 import { UsageError, messageOf } from '../../../core/failure.ts';
 import { validateOptions } from '../../../api/options/accept.ts';
@@ -35,7 +35,7 @@ export async function compare(call: CompareOptions): Promise<CompareResult> {
   const options = validateOptions(compareOptions, given);
   const criteria = {
     ...parseCriteria(options),
-    metrics: parseMetrics(options.metrics ?? options.figures),
+    metrics: parseMetrics(options.metrics),
   };
   signal?.throwIfAborted();
   const sources = await openSources(options.store, [named].flat());

@@ -6,23 +6,12 @@ import { UsageError, messageOf } from '../../../core/failure.ts';
 /** The options that `bench` and `compare` share. */
 export interface CriteriaOptions {
   readonly failOn?: readonly string[] | undefined;
-  readonly failInconclusive?: boolean | undefined;
   readonly margin?: number | undefined;
 }
 
 /** Validates the gates and the margin of a comparison of the default metrics. */
-export function parseCriteria({
-  failOn,
-  failInconclusive,
-  margin,
-}: CriteriaOptions): ComparisonCriteria {
-  const gates = parseFailOn(failOn);
-  if (failInconclusive === true && gates.length === 0) {
-    throw new UsageError(
-      "expected --fail-on with --fail-inconclusive, got no gate; add one such as --fail-on 'throughput<-10%'",
-    );
-  }
-  return { gates, metrics: [], marginPercent: margin, failInconclusive };
+export function parseCriteria({ failOn, margin }: CriteriaOptions): ComparisonCriteria {
+  return { gates: parseFailOn(failOn), metrics: [], marginPercent: margin };
 }
 
 /** Parses the values of `--fail-on`, such as `throughput<-5%,p99>+10%`. */

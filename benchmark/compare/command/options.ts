@@ -3,11 +3,6 @@ import { storeOption } from '../../../api/options/store.ts';
 
 /** Options that `bench` and `compare` share. */
 export const conclusionOptions = {
-  failInconclusive: {
-    kind: 'switch',
-    group: 'Measurement',
-    description: 'Exit with code 2 unless the intervals rule out the regressions of --fail-on.',
-  },
   margin: {
     kind: 'percentage',
     group: 'Measurement',
@@ -25,12 +20,6 @@ export const compareOptions = {
     description: "Exit with code 3 on a regression, such as 'throughput<-5%,p99>+10%'.",
   },
   ...conclusionOptions,
-  figures: {
-    kind: 'several',
-    hidden: true,
-    excludes: ['metrics'],
-    description: 'Former name of --metrics.',
-  },
   metrics: {
     kind: 'several',
     group: 'Measurement',

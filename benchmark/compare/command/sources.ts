@@ -4,19 +4,19 @@ import type { SavedBench } from '../compare-benches.ts';
 import type { RunGroup } from '../compare-runs.ts';
 import { listPlanDifferences } from '../warnings.ts';
 import type { Bench } from '../../../core/run/bench.ts';
-import type { Results, Run, RunStats } from '../../../core/run/run.ts';
+import type { Run, RunStats } from '../../../core/run/run.ts';
 import {
   type SavedLocation,
   detectKind,
   findResult,
   locateResult,
 } from '../../../results/kinds.ts';
-import { benchFile, planFile, readJson, resultsFile } from '../../../results/run-directory.ts';
-import type { SavedTest } from '../../../api/run/saved-run.ts';
-import { UsageError, messageOf } from '../../../core/failure.ts';
+import { UsageError } from '../../../core/failure.ts';
 import { isFinished, toRun, openRun } from '../../../api/run/open-run.ts';
-import { quoteSavedCommand } from '../../../api/saved-data/saved-command.ts';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
+import { readResults } from '../../../api/readers/read-results.ts';
+import { readTest } from '../../../api/readers/read-test.ts';
+import { readBench } from '../../run/read-bench.ts';
 
 /** The loaded results that the arguments refer to. */
 export type Sources =
@@ -66,23 +66,12 @@ async function loadBench(parts: readonly SavedLocation[], arg: string): Promise<
       `expected one benchmark in each argument, got "${arg}"; a benchmark has rounds, so it needs no repetitions: --rounds measures more`,
     );
   }
-  return readBench(part.path);
+  return openBench(part.path);
 }
 
 /** Reads the benchmark saved in a directory. */
-export async function readBench(path: string): Promise<SavedBench> {
-  const file = join(path, benchFile);
-  const value = await readJson(file).catch((error: unknown) => {
-    throw new UsageError(messageOf(error));
-  });
-  const bench = value as Partial<Bench> | null;
-  if (bench?.schema !== 1 || !Array.isArray(bench.cells) || !Array.isArray(bench.rounds)) {
-    throw new UsageError(
-      `expected a benchmark of schema 1 in ${file}, got something else; was it written by a newer dtest?`,
-    );
-  }
-  const command = quoteSavedCommand(bench.command);
-  return { bench: { ...(bench as Bench), command }, path, label: labelOf(path) };
+export async function openBench(path: string): Promise<SavedBench> {
+  return { bench: await readBench(path), path, label: labelOf(path) };
 }
 
 /** More benchmarks take longer to read and barely improve the estimate. */
@@ -100,7 +89,7 @@ async function readSiblingBenches(
   const read = names
     .sort()
     .slice(-maxSiblingBenches)
-    .map((name) => readBench(join(directory, name)).catch(() => null));
+    .map((name) => openBench(join(directory, name)).catch(() => null));
   return (await Promise.all(read)).flatMap((saved) => (saved === null ? [] : [saved.bench]));
 }
 
@@ -136,13 +125,8 @@ async function readSiblingRuns(
     .sort()
     .reverse()
     .slice(0, 4 * maxSiblingRuns)) {
-    const [test, results] = await Promise.all(
-      [planFile, resultsFile].map((file) =>
-        readJson(join(directory, name, file)).catch(() => null),
-      ),
-    );
-    const other = (test as Partial<SavedTest> | null)?.plan;
-    const stats = (results as Partial<Results> | null)?.stats;
+    const other = (await readTest(join(directory, name)).catch(() => undefined))?.plan;
+    const stats = (await readResults(join(directory, name)).catch(() => undefined))?.stats;
     if (other === undefined || stats === undefined || found.length === maxSiblingRuns) continue;
     if (listPlanDifferences(plan, other).length === 0) found.push(stats);
   }

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
+import { historyOf } from '../../../core/history/history.ts';
+import { rw } from '../../../workloads/rw.ts';
 import { encodeTag } from '../../../results/op-log/codes.ts';
 import { decodeJournals } from '../../../results/op-log/decoder.ts';
 import { type JournalEncoder, createJournalEncoder } from '../../../results/op-log/encoder.ts';
 import type { Columns } from '../../../results/op-log/columns.ts';
 import { checkColumns } from './check-columns.ts';
-import { checkHashTable } from './check-hash-table.ts';
 
 function columnsOf(happens: (encoder: JournalEncoder) => void): Columns {
   const chunks: Uint8Array[] = [];
@@ -93,7 +94,7 @@ it.each([
   ['a value that is put later', 3, 'invalid', undefined],
   ["another key's value", 4, 'invalid', undefined],
   ['a damaged value', -2, 'invalid', undefined],
-])('a hash table that returns %s (%i) is %s', async (_, found, valid, isLinearizable) => {
+])('a cache that returns %s (%i) is %s', async (_, found, valid, isLinearizable) => {
   const columns = columnsOf((encoder) => {
     const put = (value: number, key = 0): void => {
       encoder.invoke(write, by(1, value, key));
@@ -106,6 +107,31 @@ it.each([
     encoder.ok(read, 0, found);
     put(3);
   });
-  const verdict = await checkHashTable(columns);
+  const load = { keys: 1, opsPerKey: 1, readRatio: 0, concurrency: 1 };
+  const checker = rw.checker({ ...load, checkerOptions: { staleReads: 'cache' } });
+  const verdict = await checkColumns(columns, undefined, {
+    name: 'a cache',
+    check: (events) => checker.check(historyOf(events)),
+  });
   expect([verdict.valid, verdict.isLinearizable]).toEqual([valid, isLinearizable]);
+});
+
+it.each([
+  ['every key', [1, 2], 'valid'],
+  ['no second key', [1, -1], 'invalid'],
+])('a scan that finds %s (%j) is %s', async (_, results, valid) => {
+  const columns = columnsOf((encoder) => {
+    for (const key of [0, 1]) {
+      encoder.invoke(write, by(1, key + 1, key));
+      encoder.ok(write, 1, -1);
+    }
+    encoder.invoke(encodeTag('scan'), by(0));
+    const sentNs = encoder.lastNs;
+    // A write during the scan need not be visible.
+    encoder.invoke(write, by(1, 3, 1));
+    encoder.ok(write, 1, -1);
+    encoder.ok(encodeTag('scan'), 0, -1);
+    encoder.scanned({ index: 0, key: 0, sentNs }, results);
+  });
+  expect((await checkColumns(columns)).valid).toBe(valid);
 });

@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { InsertedKeys, createKeyCounters } from './inserted-keys.ts';
 
-it('the keys that may be read are exactly those below the first unacknowledged insert', () => {
+it('the keys that may be read are exactly those below the first unacknowledged insert', async () => {
   const step = fc.record({
     thread: fc.nat(2),
     action: fc.constantFrom('take', 'ok', 'fail'),
@@ -35,5 +35,5 @@ it('the keys that may be read are exactly those below the first unacknowledged i
       ]);
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -125,7 +125,6 @@ it('histograms can be merged and decoded', () => {
   for (let ms = 1; ms <= 100; ms++) (ms % 2 === 0 ? one : other).add(ms * 1e6);
   const merged = decodeLatencies([
     {
-      counts: { ok: 100, fail: 0, info: 0 },
       latencies: { read: one.encoded(), write: other.encoded() },
     },
   ]);
@@ -175,8 +174,7 @@ it.each([
     ...Array<Happened>(timeouts).fill({ due: 0, ended, reason: 'timeout' }),
   ]);
   const measured = measurePeriod(columns, 0, 1e10, { timeoutMs: 2000 });
-  const { counts, reasons } = measured;
-  const latencies = decodeLatencies([{ counts, reasons, ...encodeLatencies(measured) }]);
+  const latencies = decodeLatencies([encodeLatencies(measured)]);
   expect(latencies.percentileMs(99) / p99Ms).toBeCloseTo(1, 2);
   expect(latencies.lowerBoundFromMs < Infinity).toBe(isLowerBound);
   const [window] = buildWindows(columns, { fromNs: 0, windowMs: 5000, count: 1, timeoutMs: 2000 });

@@ -1,11 +1,22 @@
 import type { Node } from '../../../core/cluster/cluster.ts';
-import type { Outcome } from '../../../core/history/event.ts';
+import type { Entry } from '../../../core/history/entries.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { LoadClient, LoadTarget } from '../../../core/system/load-client.ts';
 import type { Client, System, LoadClientOptions } from '../../../core/system/system.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
 import { discoverInSettings } from '../../../core/options/settings.ts';
 import type { LoadJob } from '../job.ts';
 import { keyOperationsOf } from '../key-operations.ts';
+
+/** A load client that may also scan. Only the adapter does. */
+export interface GeneratorClient extends LoadClient {
+  /** Reads the keys from `first` to `last`. If that succeeds, `onFound` is called with them just before `onEnd`. */
+  scan?(
+    first: string,
+    last: string,
+    onFound: (found: ReadonlyMap<string, string | null>) => void,
+  ): void;
+}
 
 /**
  * Creates a client for the load generator: the system's low-overhead one if it has one, and
@@ -15,7 +26,7 @@ export function loadClient(
   system: System,
   target: LoadTarget,
   options: LoadClientOptions,
-): LoadClient {
+): GeneratorClient {
   return system.driver.createLoadClient?.(target, options) ?? adaptClient(system, target, options);
 }
 
@@ -38,9 +49,14 @@ function getNode(target: LoadTarget): Node {
 /** The operation in flight. The result of an abandoned attempt is ignored. */
 interface Attempt {
   readonly isRead: boolean;
+  readonly onFound?: (found: ReadonlyMap<string, string | null>) => void;
 }
 
-function adaptClient(system: System, target: LoadTarget, options: LoadClientOptions): LoadClient {
+function adaptClient(
+  system: System,
+  target: LoadTarget,
+  options: LoadClientOptions,
+): GeneratorClient {
   const { onEnd } = options;
   // Each thread has its own set of secrets.
   discoverInSettings(system.settings, options.settings);
@@ -56,13 +72,17 @@ function adaptClient(system: System, target: LoadTarget, options: LoadClientOpti
     if (current !== attempt) return;
     current = null;
     if (outcome.phase !== 'ok') onEnd(outcome.phase, null, outcome.reason, outcome.error);
-    else onEnd('ok', attempt.isRead ? textOf(outcome.value) : null, null, null);
+    else if (attempt.onFound === undefined)
+      onEnd('ok', attempt.isRead ? textOf(outcome.value) : null, null, null);
+    else {
+      const entries = outcome.value as readonly Entry[];
+      attempt.onFound(new Map(entries.map(([key, value]) => [key, textOf(value)])));
+      onEnd('ok', null, null, null);
+    }
   };
-  const begin = (isRead: boolean, key: string, value: string | null): void => {
-    const attempt = { isRead };
+  const begin = (attempt: Attempt, op: Op): void => {
     current = attempt;
     connected ??= system.driver.connect(getNode(target), options);
-    const op = { op: isRead ? read : write, key, value };
     connected.then(
       async (client) => {
         // The attempt may have timed out while connecting.
@@ -76,8 +96,10 @@ function adaptClient(system: System, target: LoadTarget, options: LoadClientOpti
     );
   };
   return {
-    read: (key) => begin(true, key, null),
-    write: (key, value) => begin(false, key, value),
+    read: (key) => begin({ isRead: true }, { op: read, key, value: null }),
+    write: (key, value) => begin({ isRead: false }, { op: write, key, value }),
+    scan: (key, last, onFound) =>
+      begin({ isRead: true, onFound }, { op: 'scan', key, value: last }),
     abandon(error) {
       if (current === null) return;
       const attempt = current;
@@ -91,7 +113,8 @@ function adaptClient(system: System, target: LoadTarget, options: LoadClientOpti
   };
 }
 
-function textOf(value: unknown): string | null {
+/** Returns the result of a read as the load generator gets it. */
+export function textOf(value: unknown): string | null {
   return value === null || typeof value === 'string' ? value : JSON.stringify(value);
 }
 

@@ -1,13 +1,14 @@
 import type { Clock } from '../../../core/time/clock.ts';
-import type { LoadClient, LoadTarget, OnEnd } from '../../../core/system/load-client.ts';
+import type { LoadTarget, OnEnd } from '../../../core/system/load-client.ts';
 import { type Rng, rngOf } from '../../../core/math/rng.ts';
 import type { System } from '../../../core/system/system.ts';
 import { type ClientPlace, findNearestNode } from '../client-places.ts';
+import { sendsScans } from '../key-operations.ts';
 import type { ThreadJob } from '../job.ts';
 import type { JournalEncoder, UnsuccessfulCompletion } from '../../../results/op-log/encoder.ts';
 import { type KeySource, createKeySource } from '../keys/key-source.ts';
-import { type ValueCodec, createValueCodec } from '../values.ts';
-import { loadClient } from './adapter.ts';
+import { type ValueCodec, createValueCodec, keyTextOf } from '../values.ts';
+import { type GeneratorClient, loadClient } from './adapter.ts';
 import { type MixedName, createOperationSampler } from './operation-names.ts';
 import { type Slot, createIdleSlot, tags } from './slot.ts';
 import { InsertedKeys } from '../keys/inserted-keys.ts';
@@ -51,6 +52,7 @@ interface PoolState {
   readonly inserted: InsertedKeys;
   readonly drawName: () => MixedName;
   readonly scanLengths: Rng;
+  readonly sendsScans: boolean;
   readonly tally: { ok: number; errors: number };
   busy: number;
   written: number;
@@ -77,6 +79,7 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
     }),
     drawName: createOperationSampler(job.mix.shares, rng.split('names')),
     scanLengths: rng.split('scans'),
+    sendsScans: sendsScans(options.system, job.mix),
     tally: { ok: 0, errors: 0 },
     busy: 0,
     written: 0,
@@ -110,7 +113,7 @@ function getPlace({ job, firstClient }: ClientPoolOptions, slot: number): Client
   return job.places?.[(firstClient + slot) % job.places.length];
 }
 
-function connect(state: PoolState, index: number, nodeIndex: number): LoadClient {
+function connect(state: PoolState, index: number, nodeIndex: number): GeneratorClient {
   const { system, targets, clock, job } = state.options;
   const target = targets[nodeIndex % targets.length];
   if (target === undefined)
@@ -151,6 +154,10 @@ function begin(state: PoolState, index: number, dueNs: number): void {
   slot.value = -1;
   state.options.encoder.invoke(slot.tag, slot);
   slot.dueNs = -1;
+  if (name === 'scan' && state.sendsScans) {
+    scan(state, slot);
+    return;
+  }
   slot.partsLeft = name === 'modify' ? 1 : scanLength(state, slot.key) - 1;
   read(state, slot, tags.readPart);
 }
@@ -170,7 +177,22 @@ function read({ options: { encoder } }: PoolState, slot: Slot, tag: number): voi
   slot.value = -1;
   encoder.invoke(tag, slot);
   slot.sentNs = encoder.lastNs;
-  slot.client.read(keyText(slot.key));
+  slot.client.read(keyTextOf(slot.key));
+}
+
+/** Sends a scan that has been recorded. Its result is checked as a read of each key. */
+function scan(state: PoolState, slot: Slot): void {
+  const { client, key: first } = slot;
+  if (client.scan === undefined) throw new Error('expected a client that can scan');
+  const length = scanLength(state, first);
+  slot.partTag = slot.tag;
+  slot.sentNs = state.options.encoder.lastNs;
+  client.scan(keyTextOf(first), keyTextOf(first + length - 1), (found) => {
+    slot.scanned = Array.from({ length }, (_, offset) => {
+      const text = found.get(keyTextOf(first + offset)) ?? null;
+      return text === null ? -1 : state.values.numberOf(text);
+    });
+  });
 }
 
 function write(state: PoolState, slot: Slot, tag: number): void {
@@ -179,7 +201,7 @@ function write(state: PoolState, slot: Slot, tag: number): void {
   slot.value = state.written++ * job.threads + job.thread;
   encoder.invoke(tag, slot);
   slot.sentNs = encoder.lastNs;
-  slot.client.write(keyText(slot.key), state.values.textOf(slot.value));
+  slot.client.write(keyTextOf(slot.key), state.values.textOf(slot.value));
 }
 
 /** Handles a successful response. A scan or modify may have further parts. */
@@ -189,6 +211,8 @@ function onSuccess(state: PoolState, slot: Slot, result: string | null): void {
   const found = !isRead || result === null ? -1 : state.values.numberOf(result);
   encoder.ok(slot.partTag, slot.index, found);
   slot.failures = 0;
+  if (slot.scanned !== null) encoder.scanned(slot, slot.scanned);
+  slot.scanned = null;
   if (slot.partsLeft > 0) {
     nextPart(state, slot);
     return;
@@ -239,8 +263,6 @@ function sweep({ slots, options: { job } }: PoolState, nowNs: number): void {
 function scanLength({ scanLengths, inserted }: PoolState, from: number): number {
   return Math.max(1, Math.min(scanLengths.int(1, maxScanLength), inserted.count() - from));
 }
-
-const keyText = (key: number): string => `k${key}`;
 
 /** Exponential backoff, so that clients do not flood a node that is down. */
 function backoffMs(failures: number): number {

@@ -1,10 +1,10 @@
-import type { LoadClient } from '../../../core/system/load-client.ts';
 import { partFlag, preloadFlag, encodeTag } from '../../../results/op-log/codes.ts';
+import type { GeneratorClient } from './adapter.ts';
 
 /** A client and its current operation. */
 export interface Slot {
   readonly index: number;
-  client: LoadClient;
+  client: GeneratorClient;
   /** Index of the target node, modulo the number of nodes. */
   target: number;
   /** Journal tags of the operation and of its in-flight part. They are equal if it has no parts. */
@@ -16,6 +16,8 @@ export interface Slot {
   /** -1 if the operation is due immediately. */
   dueNs: number;
   partsLeft: number;
+  /** The results of a scan in one request, by key, until they are recorded. */
+  scanned: readonly number[] | null;
   isBusy: boolean;
   sentNs: number;
   /** Consecutive failures. */
@@ -23,7 +25,7 @@ export interface Slot {
 }
 
 /** Creates the state of a client that has no operation in flight. */
-export function createIdleSlot(index: number, target: number, client: LoadClient): Slot {
+export function createIdleSlot(index: number, target: number, client: GeneratorClient): Slot {
   return {
     index,
     client,
@@ -34,6 +36,7 @@ export function createIdleSlot(index: number, target: number, client: LoadClient
     value: -1,
     dueNs: -1,
     partsLeft: 0,
+    scanned: null,
     isBusy: false,
     sentNs: 0,
     failures: 0,

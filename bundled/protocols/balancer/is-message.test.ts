@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, it } from 'vitest';
 import type { Request } from '../../../core/protocol/protocol.ts';
 import { balancer } from './balancer.ts';
@@ -22,8 +22,8 @@ describe('isMessage', () => {
     expectFieldsChecked((value) => balancer.isMessage(value), message);
   });
 
-  it('rejects any other value', () => {
-    fc.assert(fc.property(fc.anything(), (value) => !balancer.isMessage(value)));
+  it('rejects any other value', async () => {
+    await fc.assert(fc.property(fc.anything(), (value) => !balancer.isMessage(value)));
   });
 });
 
@@ -43,9 +43,9 @@ const anyRequest: fc.Arbitrary<Request> = fc.oneof(
 );
 
 describe('any value that isMessage accepts', () => {
-  it('is handled by step without throwing, and no request gets two replies', () => {
+  it('is handled by step without throwing, and no request gets two replies', async () => {
     const input = fc.oneof(anyMessage, anyRequest, fc.constantFrom('tick', 'persisted' as const));
-    expectSingleReplies(balancer, {
+    await expectSingleReplies(balancer, {
       actions: fc.array(input, { maxLength: 60, size: 'max' }),
       kinds: all,
       runs: 500,

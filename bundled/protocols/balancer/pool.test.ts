@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Health, updateHealth, healthy } from './health.ts';
 import {
@@ -40,7 +40,7 @@ describe('a pool', () => {
     }
   });
 
-  it('skips backends that are down or draining while another is available', () => {
+  it('skips backends that are down or draining while another is available', async () => {
     const health = fc.constantFrom(healthy, out);
     const state = fc.record({ health, isDraining: fc.boolean(), inFlight: fc.nat(3) });
     const states = fc.array(state, { minLength: 1, maxLength: 5 });
@@ -64,7 +64,7 @@ describe('a pool', () => {
           expect(best).toContain(chooseBackend(pool, key));
       },
     );
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   it('keeps a key on its backend when another backend fails, with the hash policy', () => {
@@ -80,7 +80,7 @@ describe('a pool', () => {
 });
 
 describe('health', () => {
-  it('changes only after the configured number of consecutive contrary checks', () => {
+  it('changes only after the configured number of consecutive contrary checks', async () => {
     const thresholds = { fall: 3, rise: 2 };
     const checks = fc.array(fc.boolean(), { maxLength: 40 });
     const property = fc.property(checks, (all) => {
@@ -94,6 +94,6 @@ describe('health', () => {
         expect(health.isUp).toBe(isUp);
       }
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Request } from '../../../core/protocol/protocol.ts';
 import type { ChordMessage } from '../chord/messages.ts';
@@ -95,12 +95,12 @@ function testMessages<Inner extends { readonly numbers: number }, Message extend
       },
     );
 
-    it('rejects any other value', () => {
-      fc.assert(fc.property(fc.anything(), (value) => !protocol.isMessage(value)));
+    it('rejects any other value', async () => {
+      await fc.assert(fc.property(fc.anything(), (value) => !protocol.isMessage(value)));
       expect(protocol.isMessage({ kind: 'toString' })).toBe(false);
     });
 
-    it('accepts only messages that step handles without throwing, and no request gets two replies', () => {
+    it('accepts only messages that step handles without throwing, and no request gets two replies', async () => {
       const input = fc.oneof(
         { weight: 3, arbitrary: anyMessage.map((message) => ({ to: 'keys', message }) as const) },
         {
@@ -111,7 +111,7 @@ function testMessages<Inner extends { readonly numbers: number }, Message extend
         { weight: 2, arbitrary: fc.constant({ to: 'clock' } as const) },
       );
       const inputs = fc.array(input, { maxLength: 60, size: 'max' });
-      expectSingleReplies(protocol, {
+      await expectSingleReplies(protocol, {
         actions: fc
           .tuple(inputs, node)
           .map(([all, from]) => all.map((each) => ({ ...each, from }))),

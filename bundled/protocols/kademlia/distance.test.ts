@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { idBits, xorDistance, bucketIndex } from './distance.ts';
 
 const point = fc.integer({ min: 0, max: 2 ** idBits - 1 });
 
-it('computes the same XOR distance as BigInt (§2.1)', () => {
-  fc.assert(
+it('computes the same XOR distance as BigInt (§2.1)', async () => {
+  await fc.assert(
     fc.property(point, point, (one, other) => {
       const distance = BigInt(one) ^ BigInt(other);
       expect(xorDistance(one, other)).toBe(Number(distance));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Reply, Step } from '../../../core/protocol/protocol.ts';
 import { type KvCommand, applyCommand, emptyMachine, maxSizeBytes, readKey } from './machine.ts';
@@ -245,8 +245,8 @@ const anyCommand: fc.Arbitrary<KvCommand> = fc.oneof(
 );
 
 describe('the key-value machine', () => {
-  it('is deterministic and tracks its size correctly', () => {
-    fc.assert(
+  it('is deterministic and tracks its size correctly', async () => {
+    await fc.assert(
       fc.property(fc.array(anyCommand, { maxLength: 60 }), (log) => {
         const one = emptyMachine();
         const other = emptyMachine();
@@ -259,9 +259,9 @@ describe('the key-value machine', () => {
     );
   });
 
-  it('executes a transaction like its steps on a copy that is kept only if all succeed', () => {
+  it('executes a transaction like its steps on a copy that is kept only if all succeed', async () => {
     let refusals = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anySteps, { maxLength: 20 }), (log) => {
         const machine = emptyMachine();
         for (const [at, steps] of log.entries()) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type KvMachine, applyCommand, emptyMachine } from './machine.ts';
 import { restoreSnapshot, takeSnapshot } from './snapshot.ts';
@@ -19,8 +19,8 @@ function machineOf(entries: readonly (readonly [string, string])[]): KvMachine {
 }
 
 describe('a snapshot', () => {
-  it('contains the whole state, including the order of sessions', () => {
-    fc.assert(
+  it('contains the whole state, including the order of sessions', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(byteString, byteString)), (entries) => {
         const machine = machineOf(entries);
         const restored = restoreSnapshot(takeSnapshot(machine));
@@ -60,8 +60,8 @@ describe('a snapshot', () => {
     expect(() => restoreSnapshot(body + fnv1a(body))).toThrow(/^expected (?!a checksum)/);
   });
 
-  it('of random bytes is rejected', () => {
-    fc.assert(
+  it('of random bytes is rejected', async () => {
+    await fc.assert(
       fc.property(byteString, (bytes) => {
         expect(() => restoreSnapshot(bytes)).toThrow(/^expected/);
         expect(() => restoreSnapshot(bytes + fnv1a(bytes))).toThrow(/^expected/);

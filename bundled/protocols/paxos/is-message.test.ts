@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isPaxosMessage } from './is-message.ts';
 import type { PaxosMessage } from './messages.ts';
@@ -66,8 +66,8 @@ describe('isMessage', () => {
     expect(isPaxosMessage(value)).toBe(false);
   });
 
-  it('rejects anything else', () => {
-    fc.assert(fc.property(fc.anything(), (value) => !isPaxosMessage(value)));
+  it('rejects anything else', async () => {
+    await fc.assert(fc.property(fc.anything(), (value) => !isPaxosMessage(value)));
   });
 });
 
@@ -100,7 +100,7 @@ const anyMessage = fc.record({
 });
 
 describe('any value that passes isMessage', () => {
-  it('is handled by step without throwing, in any state and order', () => {
+  it('is handled by step without throwing, in any state and order', async () => {
     const input = fc.oneof(
       { weight: 5, arbitrary: anyMessage },
       {
@@ -129,7 +129,7 @@ describe('any value that passes isMessage', () => {
       }
       expect(state.applied).toBe(state.chosen);
     });
-    fc.assert(property, { numRuns: 2000 });
+    await fc.assert(property, { numRuns: 2000 });
     tracked.expectAll();
   });
 });

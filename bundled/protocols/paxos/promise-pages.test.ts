@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { MessageOf } from './messages.ts';
 import { paginate } from './page.ts';
@@ -23,11 +23,11 @@ function asked(): Promises {
 }
 
 describe('the pages of a promise', () => {
-  it('are complete when the last missing one arrives, in any order', () => {
+  it('are complete when the last missing one arrives, in any order', async () => {
     const orders = fc
       .integer({ min: 1, max: 12 })
       .chain((length) => fc.shuffledSubarray([...pagesOfTail(length)], { minLength: length }));
-    fc.assert(
+    await fc.assert(
       fc.property(orders, fc.nat(), (pages, again) => {
         const promises = asked();
         const echo = pages[again % pages.length]!;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBallots, noBallot } from './ballot.ts';
 import { type DurableState, type PaxosRecord, createRecords, applyRecord } from './records.ts';
@@ -33,8 +33,8 @@ function replayed(records: readonly PaxosRecord[], base = 0): DurableState {
 }
 
 describe('records', () => {
-  it('written at a compaction restore the same state', () => {
-    fc.assert(
+  it('written at a compaction restore the same state', async () => {
+    await fc.assert(
       fc.property(fc.array(record), fc.nat({ max: 10 }), (records, cut) => {
         const state = replayed(records);
         compactThrough(state.log, Math.min(cut, state.chosen));
@@ -61,8 +61,8 @@ describe('records', () => {
 });
 
 describe('ballots', () => {
-  it('are totally ordered', () => {
-    fc.assert(
+  it('are totally ordered', async () => {
+    await fc.assert(
       fc.property(ballot, ballot, ballot, (a, b, c) => {
         expect(Math.sign(compareBallots(a, b))).toBe(-Math.sign(compareBallots(b, a)) + 0);
         if (compareBallots(a, b) <= 0 && compareBallots(b, c) <= 0) {
@@ -74,9 +74,9 @@ describe('ballots', () => {
 });
 
 describe('a slot log', () => {
-  it('finds every slot before and after compaction, like a map', () => {
+  it('finds every slot before and after compaction, like a map', async () => {
     const slots = fc.array(fc.integer({ min: 1, max: 50 }));
-    fc.assert(
+    await fc.assert(
       fc.property(slots, fc.nat({ max: 60 }), (placed, cut) => {
         const log = createSlotLog(0);
         for (const slot of placed) setEntry(log, slot, { ballot: noBallot, command: slot });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { findNodeWithCapacity } from './bounded-load.ts';
@@ -57,9 +57,9 @@ describe.each(placements)('%s', (name, placement) => {
 });
 
 describe.each(placements.slice(0, 2))('%s', (_, placement) => {
-  it('places replicas on distinct nodes, regardless of join order', () => {
+  it('places replicas on distinct nodes, regardless of join order', async () => {
     const order = fc.shuffledSubarray(names(6), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(order, fc.string(), fc.integer({ min: 1, max: 6 }), (nodes, key, copies) => {
         const owners = placement(nodes)(key, copies);
         expect(new Set(owners).size).toBe(Math.min(copies, nodes.length));
@@ -68,10 +68,10 @@ describe.each(placements.slice(0, 2))('%s', (_, placement) => {
     );
   });
 
-  it('moves only the replicas of a node that leaves', () => {
+  it('moves only the replicas of a node that leaves', async () => {
     const nodes = names(6);
     const before = placement(nodes);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...nodes), fc.string(), (gone, key) => {
         const after = placement(nodes.filter((node) => node !== gone));
         const left = before(key, 6).filter((node) => node !== gone);
@@ -82,10 +82,10 @@ describe.each(placements.slice(0, 2))('%s', (_, placement) => {
 });
 
 describe('a ring', () => {
-  it('matches a linear scan of all points, even when points collide', () => {
+  it('matches a linear scan of all points, even when points collide', async () => {
     const size = 64;
     const coarse: Hash = (text) => hashOf(text) % size;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(names(8), { minLength: 1 }), fc.string(), (nodes, key) => {
         const pointsEach = 5;
         const distance = (node: NodeId): number =>
@@ -104,9 +104,9 @@ describe('a ring', () => {
 });
 
 describe('a ring with bounded loads', () => {
-  it('keeps every node within its bound, and prefers the owner while it has capacity', () => {
+  it('keeps every node within its bound, and prefers the owner while it has capacity', async () => {
     const factors = fc.double({ min: 1, max: 3, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 12 }), factors, (count, factor) => {
         const ring = createRing(names(count), { pointsEach: 8 });
         const loads = new Map<NodeId, number>();

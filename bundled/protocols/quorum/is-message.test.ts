@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Request } from '../../../core/protocol/protocol.ts';
 import { isQuorumMessage } from './is-message.ts';
@@ -31,8 +31,8 @@ describe('isMessage', () => {
     expect(isQuorumMessage({ said: [item] })).toBe(false);
   });
 
-  it('rejects any other value', () => {
-    fc.assert(fc.property(fc.anything(), (value) => !isQuorumMessage(value)));
+  it('rejects any other value', async () => {
+    await fc.assert(fc.property(fc.anything(), (value) => !isQuorumMessage(value)));
   });
 });
 
@@ -58,13 +58,13 @@ const anyRequest: fc.Arbitrary<Request> = fc.oneof(
 );
 
 describe('any value that isMessage accepts', () => {
-  it('is handled by step without throwing, and no request gets two replies', () => {
+  it('is handled by step without throwing, and no request gets two replies', async () => {
     const input = fc.oneof(
       { weight: 5, arbitrary: anyItem },
       { weight: 2, arbitrary: anyRequest },
       { weight: 2, arbitrary: fc.constantFrom('tick', 'persisted' as const) },
     );
-    expectSingleReplies(quorum, {
+    await expectSingleReplies(quorum, {
       actions: fc.array(input, { maxLength: 60, size: 'max' }),
       kinds: all,
       runs: 1000,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { batchAt, sizeOf } from './batch.ts';
 import { appendAt, emptyLog } from './log.ts';
@@ -12,8 +12,8 @@ function referenceSize(value: unknown): number {
 }
 
 describe('the size of a command', () => {
-  it('matches the reference implementation', () => {
-    fc.assert(
+  it('matches the reference implementation', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.jsonValue({ maxDepth: 2 }), { maxLength: 15, size: 'max' }),
         (value) => {
@@ -25,9 +25,9 @@ describe('the size of a command', () => {
 });
 
 describe('a batch', () => {
-  it('is the longest prefix within both limits, or else one entry', () => {
+  it('is the longest prefix within both limits, or else one entry', async () => {
     const positive = (max: number) => fc.integer({ min: 1, max });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.string()),
         positive(4),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ConsensusInput } from '../consensus.ts';
 import { isRaftMessage } from './is-message.ts';
@@ -75,17 +75,17 @@ const plausible = fc.oneof(
 );
 
 describe('isMessage', () => {
-  it('never throws on decoded input, and rejects non-messages', () => {
-    fc.assert(
+  it('never throws on decoded input, and rejects non-messages', async () => {
+    await fc.assert(
       fc.property(fc.anything(), (value) => {
         expect(isRaftMessage(value)).toBe(false);
       }),
     );
   });
 
-  it('rejects a message with a missing or mistyped field', () => {
+  it('rejects a message with a missing or mistyped field', async () => {
     const messages = plausible.filter(isRaftMessage);
-    fc.assert(
+    await fc.assert(
       fc.property(messages, fc.nat(10), fc.constantFrom(undefined, {}, -1, NaN, 0.5), (...all) => {
         const [message, draw, wrong] = all;
         const names = Object.keys(message);
@@ -132,7 +132,7 @@ describe('a node that receives arbitrary messages', () => {
     { maxLength: 60, size: 'max' },
   );
 
-  it('does not crash, stays consistent and sends only valid messages', () => {
+  it('does not crash, stays consistent and sends only valid messages', async () => {
     const kinds: Record<RaftMessage['kind'], true> = {
       'pre-vote': true,
       'pre-vote-reply': true,
@@ -149,7 +149,7 @@ describe('a node that receives arbitrary messages', () => {
       'timeout-now': true,
     };
     const tracked = trackKinds(Object.keys(kinds).map((kind) => ({ kind })));
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, fc.constantFrom('index', 'lease'), (script, reads) => {
         const settings = { reads, snapshotChunk: '2', keepEntries: '1' };
         const state = raft.init({ ...firstOfThree, settings });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { batchAt } from './batch.ts';
 import { readRaftSettings } from './settings.ts';
@@ -29,8 +29,8 @@ const logs = fc
   });
 
 describe('a log', () => {
-  it('returns terms from the base to the last index, and none beyond', () => {
-    fc.assert(
+  it('returns terms from the base to the last index, and none beyond', async () => {
+    await fc.assert(
       fc.property(logs, (log) => {
         expect(termAt(log, log.baseIndex)).toBe(log.baseTerm);
         expect(termAt(log, lastIndexOf(log))).toBe(lastTermOf(log));
@@ -40,8 +40,8 @@ describe('a log', () => {
     );
   });
 
-  it('compacts a prefix without changing the rest', () => {
-    fc.assert(
+  it('compacts a prefix without changing the rest', async () => {
+    await fc.assert(
       fc.property(logs, fc.nat(20), (log, draw) => {
         const index = Math.min(lastIndexOf(log), log.baseIndex + draw);
         const kept = entriesBetween(log, index + 1, lastIndexOf(log));
@@ -92,8 +92,8 @@ describe('a log', () => {
     expect(activeConfiguration(log)).toMatchObject({ index: 20, configuration: second });
   });
 
-  it('finds the same possible match point as a linear search', () => {
-    fc.assert(
+  it('finds the same possible match point as a linear search', async () => {
+    await fc.assert(
       fc.property(logs, fc.nat(20), fc.nat(30), (log, draw, term) => {
         const index = log.baseIndex + draw;
         let slow = Math.min(index, lastIndexOf(log));

@@ -4,7 +4,7 @@ import { expectAnyOrderHandled } from '../testing/messages.ts';
 import type { BatchItem } from './messages.ts';
 import { ring } from './ring.ts';
 
-it('a node of a ring handles every kind of message in any order', () => {
+it('a node of a ring handles every kind of message in any order', async () => {
   const items: Record<BatchItem['kind'], BatchItem> = {
     forward: { kind: 'forward', life: 1, number: 1, request: { op: 'get', key: 'k' } },
     answer: { kind: 'answer', life: 1, number: 1, reply: null },
@@ -12,7 +12,7 @@ it('a node of a ring handles every kind of message in any order', () => {
     taken: { kind: 'taken', slot: 2, epoch: 1 },
   };
   const roster = { version: 1, by: 'n2', members: ['n1', 'n2'] };
-  expectAnyOrderHandled(
+  await expectAnyOrderHandled(
     ring,
     Object.values(items).map((item) => ({ life: 1, floor: 0, roster, said: [item] })),
   );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Reply, Step } from '../../../core/protocol/protocol.ts';
 import { applyCommand, emptyMachine } from '../kv/index.ts';
@@ -96,8 +96,8 @@ describe('two-phase commit over three shards', () => {
   );
   const transaction = fc.array(step, { minLength: 1, maxLength: 5 });
 
-  it('gives the same results and state as a single machine that runs each transaction atomically', () => {
-    fc.assert(
+  it('gives the same results and state as a single machine that runs each transaction atomically', async () => {
+    await fc.assert(
       fc.property(fc.array(transaction, { maxLength: 12 }), (transactions) => {
         const shards = [shard(), shard(), shard()];
         const whole = emptyMachine();

@@ -6,7 +6,7 @@ import { shards } from './shards.ts';
 
 type Message = ReplicaMessage<RaftMessage>;
 
-it('a node handles every kind of message between replicas, also for a shard that does not exist', () => {
+it('a node handles every kind of message between replicas, also for a shard that does not exist', async () => {
   const id = { boot: 'b', number: 1 };
   const forward: Forward = {
     kind: 'forward',
@@ -22,7 +22,7 @@ it('a node handles every kind of message between replicas, also for a shard that
     forwarded,
     bundle: { kind: 'bundle', messages: [forward, forwarded] },
   };
-  expectAnyOrderHandled(
+  await expectAnyOrderHandled(
     shards,
     Object.values(messages).flatMap((message) => [0, 1, 99].map((shard) => ({ shard, message }))),
   );

@@ -1,3 +1,4 @@
+import { lastIndexLabel } from '../../../core/protocol/state-labels.ts';
 import { type StateSummary, formatBriefly } from '../../../core/protocol/state-summary.ts';
 import type { PaxosState } from '../paxos/state.ts';
 import type { RaftState } from '../raft/state.ts';
@@ -82,7 +83,7 @@ function summarizeLogTail<Entry>(
     .sort((a, b) => a - b);
   return {
     ...(base === 0 ? {} : { 'compacted up to': String(base) }),
-    'last index': String(last),
+    [lastIndexLabel]: String(last),
     ...Object.fromEntries(
       shown.map((index) => [`#${index}`, format(entries[index - base - 1] as Entry)]),
     ),

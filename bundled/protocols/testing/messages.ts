@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { isObject } from '../../../core/json.ts';
 import type { Input, Protocol } from '../../../core/protocol/protocol.ts';
@@ -62,10 +62,10 @@ function listKinds(value: unknown): unknown[] {
  * Drives a new node with random actions, 100 ms apart. Asserts that it accepts every message, does
  * not throw and replies to no request twice, and that a run has more than one reply on average.
  */
-export function expectSingleReplies<State, Message, Action>(
+export async function expectSingleReplies<State, Message, Action>(
   protocol: Protocol<State, Message>,
   { actions, kinds, runs, start }: RandomActions<State, Action>,
-): void {
+): Promise<void> {
   let replyCount = 0;
   const tracked = trackKinds(kinds);
   const property = fc.property(actions, (drawn) => {
@@ -86,19 +86,19 @@ export function expectSingleReplies<State, Message, Action>(
     expect(new Set(replies).size).toBe(replies.length);
     replyCount += replies.length;
   });
-  fc.assert(property, { numRuns: runs });
+  await fc.assert(property, { numRuns: runs });
   expect(replyCount).toBeGreaterThan(runs);
   tracked.expectAll();
 }
 
 /** Applies `expectSingleReplies` to these messages in random order, between requests and ticks. */
-export function expectAnyOrderHandled<State, Message>(
+export async function expectAnyOrderHandled<State, Message>(
   protocol: Protocol<State, Message>,
   messages: readonly object[],
-): void {
+): Promise<void> {
   const request = { op: 'set', key: 'k', value: 'y' } as const;
   const action = fc.oneof(fc.constantFrom(...messages), fc.constantFrom('tick', 'request'));
-  expectSingleReplies(protocol, {
+  await expectSingleReplies(protocol, {
     actions: fc.array(action, { minLength: 80, maxLength: 80 }),
     kinds: messages,
     runs: 50,

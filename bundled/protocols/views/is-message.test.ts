@@ -28,8 +28,8 @@ const messages: readonly ViewMessage[] = [
 
 it.each(['primary-backup', 'chain'] as const)(
   '%s handles every kind of message in any order',
-  (name) => {
-    expectAnyOrderHandled(
+  async (name) => {
+    await expectAnyOrderHandled(
       selectProtocol(stores[name], {}),
       messages.map((message) => ({ kind: 'agree', message })),
     );

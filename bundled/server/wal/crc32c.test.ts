@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { crc32c } from './crc32c.ts';
 
@@ -15,24 +15,24 @@ describe('crc32c', () => {
     expect(crc32c(bytes)).toBe(expected);
   });
 
-  it('matches a bitwise reference implementation', () => {
-    fc.assert(
+  it('matches a bitwise reference implementation', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect(crc32c(bytes)).toBe(slowCrc32c(bytes));
       }),
     );
   });
 
-  it('of a range is that of its bytes', () => {
-    fc.assert(
+  it('of a range is that of its bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 40 }), fc.nat(20), fc.nat(20), (bytes, at, count) => {
         expect(crc32c(bytes, 0, at, at + count)).toBe(slowCrc32c(bytes.subarray(at, at + count)));
       }),
     );
   });
 
-  it('can be computed incrementally', () => {
-    fc.assert(
+  it('can be computed incrementally', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(100), (bytes, at) => {
         expect(crc32c(bytes.subarray(at), crc32c(bytes.subarray(0, at)))).toBe(crc32c(bytes));
       }),

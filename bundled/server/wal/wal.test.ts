@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../../core/testing/tries.ts';
 import { rngOf } from '../../../core/math/rng.ts';
@@ -305,7 +305,7 @@ const round = fc.record({
 describe('crashes', () => {
   it('at any step lose no durable data and leave no partial writes', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(round, { maxLength: 6 }), fc.nat(), async (rounds, seed) => {
+      fc.property(fc.array(round, { maxLength: 6 }), fc.nat(), async (rounds, seed) => {
         const rng = rngOf(seed);
         let disk = createPowerLossDisk();
         let base: Kept = { snapshot: undefined, records: [] };

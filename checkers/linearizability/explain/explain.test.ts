@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../../core/testing/tries.ts';
 import { historyOf } from '../../../core/history/history.ts';
@@ -29,7 +29,7 @@ const models = [
 describe.each(models)('a contradiction on a %s', (model) => {
   const tried = { model, monitor: createMonitor, values: [0, 2, 4] };
 
-  it('is found only if the operation cannot be linearized', () => {
+  it('is found only if the operation cannot be linearized', async () => {
     let contradicted = 0;
     const property = fc.property(randomParts(tried, 12), ({ model: made, parts }) => {
       for (const part of parts) {
@@ -45,7 +45,7 @@ describe.each(models)('a contradiction on a %s', (model) => {
         }
       }
     });
-    fc.assert(property, { numRuns: tries(1500) });
+    await fc.assert(property, { numRuns: tries(1500) });
     expect(contradicted).toBeGreaterThan(tries(model === 'kv' ? 5 : 50));
   });
 });

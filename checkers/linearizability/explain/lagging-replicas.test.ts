@@ -1,6 +1,6 @@
 // The reference is a register that loses nothing and repeats nothing. Its updates are atomic, and
 // only its reads lag, so any stronger name than "stale read" would be a false claim.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { OpEvent } from '../../../core/history/event.ts';
 import { historyOf } from '../../../core/history/history.ts';
@@ -78,7 +78,7 @@ it('names no loss and no duplicate if only the reads lag', async () => {
   const checker = linearizable(createBundledModel('cas-register'));
   let named = 0;
   await fc.assert(
-    fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
+    fc.property(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
       const { details } = await checker.check(historyOf(generateEvents(rngOf(seed))));
       const { failures = [] } = details as Partial<LinearizabilityEvidence>;
       for (const { anomaly, summary } of failures) {

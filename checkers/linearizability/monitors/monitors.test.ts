@@ -53,21 +53,23 @@ function expectBoth({ valid, invalid }: Record<MonitorResult, number>): void {
 }
 
 describe.each(all)('the monitor of $model', (tried) => {
-  it('agrees with exhaustive search on small histories', () => {
-    expectBoth(compareWithExhaustive(tried, tries(10_000)));
+  it('agrees with exhaustive search on small histories', async () => {
+    expectBoth(await compareWithExhaustive(tried, tries(10_000)));
   });
 
-  it('agrees with the general search on longer histories', () => {
+  it('agrees with the general search on longer histories', async () => {
     const change = ({ operations }: Parameters<typeof cutAt>[0]) => operations;
-    expectBoth(compareWithSearch(tried, { operations: 16, numRuns: tries(3000), change }));
+    expectBoth(await compareWithSearch(tried, { operations: 16, numRuns: tries(3000), change }));
   });
 
-  it('agrees with the general search if events have equal times', () => {
-    expectBoth(compareWithSearch(tried, { operations: 12, numRuns: tries(3000), change: coarsen }));
+  it('agrees with the general search if events have equal times', async () => {
+    expectBoth(
+      await compareWithSearch(tried, { operations: 12, numRuns: tries(3000), change: coarsen }),
+    );
   });
 
-  it('agrees with the general search on prefixes, in which operations of known result may not have happened', () => {
-    const seen = compareWithSearch(tried, {
+  it('agrees with the general search on prefixes, in which operations of known result may not have happened', async () => {
+    const seen = await compareWithSearch(tried, {
       operations: 16,
       numRuns: tries(3000),
       change: (part, pick) => cutAt(part, pick % part.operations.length).operations,
@@ -75,8 +77,10 @@ describe.each(all)('the monitor of $model', (tried) => {
     expectBoth(seen);
   });
 
-  it('agrees with the general search after an operation was moved', () => {
-    expectBoth(compareWithSearch(tried, { operations: 12, numRuns: tries(3000), change: moveOne }));
+  it('agrees with the general search after an operation was moved', async () => {
+    expectBoth(
+      await compareWithSearch(tried, { operations: 12, numRuns: tries(3000), change: moveOne }),
+    );
   });
 });
 
@@ -87,8 +91,8 @@ describe('the monitor of registers in which values repeat', () => {
     values: [2, 3, 5],
   };
 
-  it('reports only violations that exhaustive search confirms', () => {
-    const { declined, invalid } = compareWithExhaustive(tried, tries(10_000));
+  it('reports only violations that exhaustive search confirms', async () => {
+    const { declined, invalid } = await compareWithExhaustive(tried, tries(10_000));
     expect(declined).toBeGreaterThan(tries(1000));
     expect(invalid).toBeGreaterThan(tries(1000));
   });

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createConfigurations } from './configurations.ts';
 
-it('has exactly the configurations that were added, even very many', () => {
+it('has exactly the configurations that were added, even very many', async () => {
   const word = fc.integer({ min: -4, max: 4 });
   const entry = fc.tuple(word, fc.tuple(word, word), word);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { maxLength: 8000, size: 'max' }), (entries) => {
       const set = createConfigurations(2);
       const reference = new Set<string>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../../core/testing/tries.ts';
 import { historyOf } from '../../../core/history/history.ts';
@@ -28,9 +28,9 @@ function registerOperations(shape: HistoryShape): Operations {
 }
 
 describe('createSearch', () => {
-  it('returns the same result with and without interruptions', () => {
+  it('returns the same result with and without interruptions', async () => {
     const model = createBundledModel('cas-register');
-    fc.assert(
+    await fc.assert(
       fc.property(shapes, fc.integer({ min: 1, max: 50 }), (shape, piece) => {
         const operations = registerOperations({ ...shape, values: 3 });
         const whole = createSearch(model, operations);
@@ -122,8 +122,8 @@ describe('createSearch', () => {
     }
   });
 
-  it('agrees with exhaustive search on a nondeterministic model', () => {
-    fc.assert(
+  it('agrees with exhaustive search on a nondeterministic model', async () => {
+    await fc.assert(
       fc.property(shapes, (shape) => {
         const small = { ...shape, operations: shape.operations % 8, values: 2 };
         const history = historyOf(randomHistory(forgetful, generatorsByModel.register!, small));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../../core/testing/tries.ts';
 import type { OpEvent } from '../../../core/history/event.ts';
@@ -57,8 +57,8 @@ describe.each(Object.keys(models))('%s', (name) => {
     ['without', bare(model), 150],
   ])(
     "gets the same result from every search, %s the model's optional hooks",
-    (_, searched, numRuns) => {
-      fc.assert(
+    async (_, searched, numRuns) => {
+      await fc.assert(
         fc.property(shapes, failedCasOf, (shape, failedCas) => {
           const events = generateHistory(name, shape);
           const expected = isLinearizable(historyOf(events), model, failedCas);
@@ -110,9 +110,9 @@ describe('a nondeterministic model', () => {
   it.each([
     ['with hooks', coin],
     ['without', bare(coin)],
-  ] as [string, Model][])('agrees with exhaustive search: %s', (_how, model) => {
+  ] as [string, Model][])('agrees with exhaustive search: %s', async (_how, model) => {
     const seen = new Set<boolean>();
-    fc.assert(
+    await fc.assert(
       fc.property(shapes, (shape) => {
         const events = randomHistory(model, coinQuestions, shape);
         const expected = isLinearizable(historyOf(events), coin);
@@ -136,10 +136,10 @@ describe('the search', () => {
     values: fc.constantFrom(2, 3),
   });
 
-  it('names the first return that cannot be linearized', () => {
+  it('names the first return that cannot be linearized', async () => {
     const model = createBundledModel('cas-register');
     let invalid = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(longer, (shape) => {
         const events = generateHistory('cas-register', shape);
         const [part] = partitionHistory(historyOf(events), model);
@@ -163,9 +163,9 @@ describe('the search', () => {
     expect(invalid).toBeGreaterThan(30);
   });
 
-  it('takes as many steps with interruptions as without', () => {
+  it('takes as many steps with interruptions as without', async () => {
     const model = createBundledModel('cas-register');
-    fc.assert(
+    await fc.assert(
       fc.property(longer, fc.integer({ min: 1, max: 700 }), (shape, piece) => {
         const crowded = { ...shape, operations: 4 * shape.operations, crashes: 0.2 };
         const events = generateHistory('cas-register', crowded);

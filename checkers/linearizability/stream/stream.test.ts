@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isThorough, tries } from '../../../core/testing/tries.ts';
 import type { CheckContext } from '../../../core/verdict/checker.ts';
@@ -42,8 +42,8 @@ const shapes = fc.record({
 });
 
 describe.each(Object.keys(models))('%s, streamed', (name) => {
-  it('gets the verdict of exhaustive search', () => {
-    fc.assert(
+  it('gets the verdict of exhaustive search', async () => {
+    await fc.assert(
       fc.property(
         shapes,
         fc.constantFrom('drop' as const, 'assert' as const),

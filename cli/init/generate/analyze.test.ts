@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { lacksCompose } from '../../../systems/custom/testing/compose.ts';
 import { initProject } from './testing/init-project.ts';
 
 const manifest = `
@@ -35,8 +36,11 @@ it.each([
   expect(open.some(isAboutSetup)).toBe(isReported);
 });
 
-it('with a Compose file, dtest init says that it did not use --nodes', async () => {
-  const files = { 'compose.yaml': 'services: { a: { build: . }, b: { build: . } }' };
-  expect((await initProject(files, { nodes: 5 })).notes.join()).toContain('--nodes was not used');
-  expect((await initProject(files, {})).notes.join()).not.toContain('--nodes');
-});
+it.skipIf(lacksCompose)(
+  'with a Compose file, dtest init says that it did not use --nodes',
+  async () => {
+    const files = { 'compose.yaml': 'services: { a: { build: . }, b: { build: . } }' };
+    expect((await initProject(files, { nodes: 5 })).notes.join()).toContain('--nodes was not used');
+    expect((await initProject(files, {})).notes.join()).not.toContain('--nodes');
+  },
+);

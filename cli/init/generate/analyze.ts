@@ -257,7 +257,9 @@ async function generateStart(
     called,
     nodes,
   });
-  const isOneProgram = new Set(group.map(({ program }) => program.join(' '))).size === 1;
+  const canGeneralize =
+    new Set(group.map(({ program }) => program.join(' '))).size === 1 &&
+    group.every(({ isVerbatim }) => isVerbatim !== true);
   // One command that names no peers starts one node, or all of them.
   const isLauncher =
     group.length === 1 &&
@@ -271,7 +273,10 @@ async function generateStart(
     findNamespaceSupport().tools === undefined ||
     group.some(({ program }) => ['docker', 'podman'].includes(program[0] ?? ''));
   const prefersTemplate = input.template ?? needsProxies;
-  if (isOneProgram && (prefersTemplate || !(general.isLocalCluster || isLauncher) || !isComplete)) {
+  if (
+    canGeneralize &&
+    (prefersTemplate || !(general.isLocalCluster || isLauncher) || !isComplete)
+  ) {
     const isSetupLost = setup.length > 0 && !general.joinsByRequest;
     const items = [
       ...(section?.hasFixedAddresses === true ? ['the commands of `client`'] : []),

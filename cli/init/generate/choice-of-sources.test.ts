@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { lacksCompose } from '../../../systems/custom/testing/compose.ts';
 import { fence, initProject } from './testing/init-project.ts';
 
 const calls = fence('curl -X PUT localhost:9000/kv/a -d 5', 'curl localhost:9000/kv/a');
@@ -28,7 +29,7 @@ describe('a README with several programs', () => {
   });
 });
 
-describe('Compose files', () => {
+describe.skipIf(lacksCompose)('Compose files', () => {
   const compose = (name: string): string =>
     JSON.stringify({
       services: {

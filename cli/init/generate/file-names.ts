@@ -1,6 +1,7 @@
 /* Names the generated files so that they stay out of the project's own build. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { readTextFile } from '../../../core/host/text-file.ts';
 import { systemFileNames } from '../../shared/system-file.ts';
 import type { Project } from '../sources/project.ts';
 
@@ -20,7 +21,7 @@ export function chooseFileNames({ directory, manifest }: Project): FileNames {
   if (existsSync(tsconfig)) {
     // A configuration that it extends may set the option.
     const mayCompileJs = /^(?!\s*\/[/*]).*"(?:(?:allow|check)Js"\s*:\s*true|extends")/m.test(
-      readFileSync(tsconfig, 'utf8'),
+      readTextFile(tsconfig),
     );
     return pairWithConfig(mayCompileJs ? '.dtest.system.mjs' : 'dtest.system.mjs');
   }

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { lacksCompose } from '../../../systems/custom/testing/compose.ts';
 import { formatRoles } from '../../../core/system/roles.ts';
 import { init } from './init.ts';
 import { fence, initProject } from './testing/init-project.ts';
@@ -91,7 +92,7 @@ it.each([
   expect(text).toContain('nodePorts: [7001, 7002, 7003]');
 });
 
-describe('dtest init reads a Compose file', () => {
+describe.skipIf(lacksCompose)('dtest init reads a Compose file', () => {
   it('whose nodes are built', async () => {
     const { text } = await initProject({
       'compose.yaml':
@@ -194,7 +195,7 @@ describe('dtest init reads a Compose file', () => {
 
   it('or says why it cannot', async () => {
     const { notes } = await initProject({ 'compose.yml': 'services:\n\ta: {}' });
-    expect(notes.join()).toMatch(/compose\.yml was not used: .*compose\.yml:2/);
+    expect(notes.join()).toMatch(/compose\.yml was not used: .*docker compose config says/);
   });
 });
 

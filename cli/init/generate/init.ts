@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../../core/failure.ts';
+import { readTextFile } from '../../../core/host/text-file.ts';
 import { type Project, readProject } from '../sources/project.ts';
 import { type UserInput, analyzeProject } from './analyze.ts';
 import type { ClientSection } from './client.ts';
@@ -33,6 +34,11 @@ export interface InitResult {
   readonly world?: 'kubernetes';
 }
 
+const envFileImports = [
+  "import { readFileSync } from 'node:fs';",
+  "import { parseEnv } from 'node:util';",
+];
+
 /** The gaps in `a  b`. */
 const whitespace = /\s+/g;
 
@@ -56,7 +62,7 @@ export async function init({ directory, force, ...input }: InitOptions): Promise
   return {
     written: existing === undefined ? [system, config] : [system],
     system,
-    isConfigured: existing === undefined || readFileSync(existing, 'utf8').includes(system),
+    isConfigured: existing === undefined || readTextFile(existing).includes(system),
     found: [...launch.found, ...client.found],
     guessed: [...launch.guessed, ...client.guessed],
     open: [...launch.open, ...client.open],
@@ -70,7 +76,9 @@ function generateSystemFile(project: Project, launch: Section, client: ClientSec
   const source =
     project.manifest?.name === undefined ? 'the name of the directory' : 'package.json';
   const name = { code: `name: ${quote(project.name)},`, origin: `From ${source}.` };
+  const loadsEnvFile = launch.lines.some(({ code }) => code.includes('...parseEnv('));
   return [
+    ...(loadsEnvFile ? envFileImports : []),
     client.preamble,
     '',
     'export default defineSystem({',
@@ -89,7 +97,7 @@ function isGeneratedConfig(path: string, names: FileNames): boolean {
   const texts = [true, false].map((startsProcesses) =>
     generateConfigFile(names, { startsProcesses }),
   );
-  return basename(path) === names.config && texts.includes(readFileSync(path, 'utf8'));
+  return basename(path) === names.config && texts.includes(readTextFile(path));
 }
 
 function generateConfigFile(

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { lacksCompose } from '../../../systems/custom/testing/compose.ts';
 import { initProject } from './testing/init-project.ts';
 
 const statefulSet = (name: string, replicas: number, pod: string): string => `
@@ -114,7 +115,7 @@ describe('dtest init with Kubernetes manifests', () => {
     expect(text).not.toMatch(/roles:|entry:/);
   });
 
-  it('prefers a Compose cluster, unless --manifest is given', async () => {
+  it.skipIf(lacksCompose)('prefers a Compose cluster, unless --manifest is given', async () => {
     const files = {
       'compose.yaml': 'services: { a: { image: ledger }, b: { image: ledger } }',
       'ledger.yaml': ledger,

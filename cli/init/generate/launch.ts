@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { HttpExample } from '../sources/curl.ts';
 import { findDirectory } from '../sources/directory.ts';
 import { isGiven } from '../sources/given-commands.ts';
-import type { Project } from '../sources/project.ts';
+import { type Project, readEnvFile } from '../sources/project.ts';
 import { isJoinName } from '../sources/settings.ts';
 import type { StartGroup } from '../sources/start-commands.ts';
 import { type Line, type Section, formatProperty, formatValue, indent, quote } from './code.ts';
@@ -122,7 +122,7 @@ export function generateLaunch(sources: LaunchSources): GeneralLaunch {
         : [{ code: `cwd: ${quote(directory)},`, origin: `From the \`cd\` before ${from}.` }]),
       ...formatPorts(layout, project, from),
       ...size.lines,
-      ...formatRecord('env', variables),
+      ...formatRecord('env', [...formatEnvFile(project.directory, group), ...variables]),
       ...formatRecord('files', file?.lines ?? []),
       ...(join?.lines ?? []),
     ],
@@ -269,7 +269,16 @@ function referToConfig({ name }: Config): GeneralValue {
 }
 
 /** Formats a field whose function returns an object with these lines. */
-function formatRecord(field: string, lines: readonly Line[]): readonly Line[] {
+/** Loads `.env` if the commands are those of a Procfile, as the tools that run one do. */
+export function formatEnvFile(directory: string, [first]: StartGroup): readonly Line[] {
+  if (first?.from.startsWith('Procfile:') !== true || readEnvFile(directory) === undefined)
+    return [];
+  const code =
+    "...parseEnv(new TextDecoder().decode(readFileSync(new URL('.env', import.meta.url)))),";
+  return [{ code, origin: 'From .env, which belongs to the Procfile.' }];
+}
+
+export function formatRecord(field: string, lines: readonly Line[]): readonly Line[] {
   if (lines.length === 0) return [];
   return [
     { code: `${field}: ${formatParameters(lines)} => ({` },

@@ -1,4 +1,7 @@
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { findSystem } from '../../../api/registry/find-system.ts';
+import { configureNodes } from '../../../worlds/simulator/linux/layout.ts';
 import { fence, initProject } from './testing/init-project.ts';
 
 const curl = (port: number): string[] => [
@@ -43,6 +46,12 @@ describe('dtest init keeps the command of each node', () => {
       ['rm -rf old; for i in 0 1; do kv $i & done'],
       9000,
       "commands: ['kv 0','kv 1',],nodePorts: [9000, 9001],",
+    ],
+    [
+      'as it is, if it has several commands',
+      ['export A=1', '[ -d a ] || mk a; kv -dir a -p 7001 &', 'mk b && kv -dir b -p 7002 2>&1'],
+      7001,
+      "commands: ['export A=1 && [ -d a ] || mk a; kv -dir a -p 7001','export A=1 && mk b && kv -dir b -p 7002 2>&1',],nodePorts: [7001, 7002],",
     ],
     [
       'with its input',
@@ -130,3 +139,17 @@ it('shows what it found on a terminal, and takes corrections', async () => {
   expect(getLaunch(text)).toBe("commands: ['kv a','kv b',],nodePorts: [7001, 7005],");
   expect(text).toContain("read: 'GET {key}', // From your answer.");
 });
+
+it.each([true, false])(
+  'gives the nodes of a Procfile its .env (template: %s)',
+  async (template) => {
+    const Procfile = 'a: $KV --port 7001\nb: $KV --port 7002';
+    const files = { Procfile, '.env': 'KV=./kv\nSYNC="on commit"' };
+    const { text, directory } = await initProject(files, { template, curl: curl(7001) });
+    expect(text).toContain('./kv');
+    expect(text).not.toContain('on commit');
+    const { launch } = await findSystem(join(directory, 'dtest.system.ts'));
+    const [place] = configureNodes(launch, ['n1', 'n2'], {});
+    expect(launch.environment?.(place!, {})).toMatchObject({ SYNC: 'on commit' });
+  },
+);

@@ -2,7 +2,6 @@
 import { statSync } from 'node:fs';
 import { basename, extname, relative, resolve } from 'node:path';
 import { getHomeDirectory } from '../../../core/host/platform.ts';
-import { escapeRegExp } from '../../../core/secrets/mask.ts';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
 import { toDirectCommand } from '../../../systems/custom/node-commands.ts';
 import { makeCurlStrict } from '../sources/curl.ts';
@@ -14,7 +13,14 @@ import type { StartGroup } from '../sources/start-commands.ts';
 import { type Line, indent, quote } from './code.ts';
 import { isDataPath } from './generalize.ts';
 import { type GoRun, describeCompiler, findGoRun, formatGoField } from './go-run.ts';
-import { type Launch, checkProgram, formatLocations, joinInterval } from './launch.ts';
+import {
+  type Launch,
+  checkProgram,
+  formatEnvFile,
+  formatLocations,
+  formatRecord,
+  joinInterval,
+} from './launch.ts';
 import type { NodePorts } from './node-ports.ts';
 
 export interface LiteralSources extends StartSteps {
@@ -75,6 +81,7 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
     lines: [
       ...(built === undefined ? [] : [formatGoField(built.goRun, from)]),
       ...formatList('commands', commands),
+      ...formatRecord('env', formatEnvFile(directory, group)),
       {
         code: `nodePorts: [${ports}],`,
         origin: `${nodePorts.isStated ? 'From' : 'Guessed from'} ${from}: the client port of each node.`,
@@ -159,6 +166,10 @@ function formatRoles({ group, nodePorts, called }: LiteralSources): readonly Lin
 }
 
 function formatCommand(command: StartCommand, group: StartGroup, root: string): string {
+  if (command.isVerbatim === true) {
+    const changes = command.changes.map(({ target }) => `cd ${shellQuote(target)}`);
+    return [...changes, ...command.prelude, command.source].join(' && ');
+  }
   const directory = findDirectory(root, command);
   const workingDirectory = resolve(root, directory);
   const source = listDataPaths(command, group, workingDirectory).reduce(
@@ -208,9 +219,9 @@ interface DataPath {
 
 /** Replaces a path only as the value of its setting, since the name of the node may look the same. */
 function replacePath(source: string, { name, path, replacement }: DataPath): string {
-  const before = name.startsWith('#') ? '.* ' : `(?:^|.* )${escapeRegExp(name)}(?:=| +)`;
+  const before = name.startsWith('#') ? '.* ' : `(?:^|.* )${RegExp.escape(name)}(?:=| +)`;
   // For example, `--dir "a"`.
-  const settingWithPath = new RegExp(String.raw`(${before})(["']?)${escapeRegExp(path)}\2(?= |$)`);
+  const settingWithPath = new RegExp(String.raw`(${before})(["']?)${RegExp.escape(path)}\2(?= |$)`);
   return source.replace(settingWithPath, (_, start: string) => `${start}${replacement}`);
 }
 

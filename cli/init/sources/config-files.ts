@@ -1,6 +1,7 @@
 /* Reads the configuration files that start commands name, in any text format. */
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { readTextFile } from '../../../core/host/text-file.ts';
 import type { SourceFile } from './project.ts';
 import { type Setting, isConfigPath } from './settings.ts';
 
@@ -37,7 +38,7 @@ export function readConfigFile(
   if (!isConfigPath(path)) return undefined;
   const stats = statSync(resolve(directory, path), { throwIfNoEntry: false });
   if (stats?.isFile() !== true || stats.size > maxBytes) return undefined;
-  return { path, text: readFileSync(resolve(directory, path), 'utf8').replaceAll('\r\n', '\n') };
+  return { path, text: readTextFile(resolve(directory, path)).replaceAll('\r\n', '\n') };
 }
 
 /** Splits the text of a configuration file, and names each value after its key. */

@@ -1,9 +1,16 @@
 /* Reads the commands with which the user starts a cluster. */
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError } from '../../../core/failure.ts';
-import { parseStartCommand } from './settings.ts';
-import { type ShellCommand, listGivenCommands, parseShellCommand } from './shell.ts';
+import { readTextFile } from '../../../core/host/text-file.ts';
+import { hasPort, parseStartCommand } from './settings.ts';
+import {
+  type ShellCommand,
+  listGivenCommands,
+  parseShellCommand,
+  removePrompt,
+  splitLine,
+} from './shell.ts';
 import { type StartGroup, findScriptGroup } from './start-commands.ts';
 
 /** The commands of the nodes, and those that form the cluster afterwards. */
@@ -24,6 +31,8 @@ const joinVerb =
 /** The location of what the user typed at a prompt. */
 export const answerLocation = 'your answer';
 
+/** `for i in 1 2` */
+const loop = /(?:^|[;&]\s*)for \w+ in /;
 /** ` < in.txt` */
 const inputRedirection = /^\s*<(?:<<)? *(?:'[^']*'|"[^"]*"|[^\s&]+)/;
 /** ` | kv 7001` */
@@ -48,9 +57,10 @@ export function parseStartSteps(
   from: string,
   directory: string,
 ): StartSteps {
-  const commands = listGivenCommands(lines, from)
-    .map(keepInput)
-    .filter((command) => !preparation.test(command.source) || command.text.includes('|'));
+  const commands = listCommands(lines, from).filter(
+    ({ source, text, isVerbatim }) =>
+      isVerbatim === true || !preparation.test(source) || text.includes('|'),
+  );
   // If even the first command joins, that is how a node starts.
   const mayJoin = commands[0] !== undefined && !isJoinRequest(commands[0]);
   const setup = commands.filter((command) => isRequest(command, mayJoin));
@@ -59,8 +69,30 @@ export function parseStartSteps(
   if (first === undefined) {
     throw new UsageError(`expected ${from} to start a node, got "${lines.join('", "')}"`);
   }
-  const scripted = second === undefined ? readScript(first, directory) : undefined;
+  const scripted =
+    second === undefined && first.isVerbatim !== true ? readScript(first, directory) : undefined;
   return { group: scripted ?? nodes.map(parseStartCommand), setup };
+}
+
+/** Keeps a line as it is if it has several commands that are more than preparation. */
+function listCommands(lines: readonly string[], from: string): readonly ShellCommand[] {
+  const jobs = lines.flatMap((line) => splitLine(removePrompt(line), 'background'));
+  const listMain = (job: string): readonly string[] =>
+    splitLine(job, 'sequence').filter((part) => !preparation.test(part.replace(/^\(/, '')));
+  // A loop starts several nodes, which the reader of scripts tells apart.
+  if (jobs.some((job) => loop.test(job)) || jobs.every((job) => listMain(job).length <= 1))
+    return listGivenCommands(lines, from).map(keepInput);
+  return jobs.flatMap((job, at) => {
+    const earlier = jobs.slice(0, at).filter((each) => listMain(each).length === 0);
+    const parts = listMain(job);
+    const main = parts.findLast((part) => hasPort(part)) ?? parts.at(-1);
+    if (main === undefined) return [];
+    const command = listGivenCommands([...earlier, parts.length === 1 ? job : main], from).at(-1);
+    if (command === undefined) return [];
+    return parts.length === 1
+      ? keepInput(command)
+      : { ...command, text: job, source: job, isVerbatim: true };
+  });
 }
 
 /** A node may read its settings from a pipe or a file, which belongs to its command. */
@@ -93,5 +125,5 @@ function readScript({ words }: ShellCommand, directory: string): StartGroup | un
   if (path === undefined) return undefined;
   const file = resolve(directory, path);
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
-  return findScriptGroup({ path, text: readFileSync(file, 'utf8') });
+  return findScriptGroup({ path, text: readTextFile(file) });
 }

@@ -1,9 +1,10 @@
 /* Finds and renders the Helm charts, kustomizations and plain manifests of a project. */
-import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
 import { parse } from 'yaml';
-import { UsageError, messageOf } from '../../../core/failure.ts';
+import { UsageError, blameInput, messageOf } from '../../../core/failure.ts';
+import { readTextFile } from '../../../core/host/text-file.ts';
 import {
   type KubernetesObject,
   formatObject,
@@ -127,7 +128,9 @@ async function readSource(directory: string, path: string): Promise<KubernetesSo
   const files = statSync(join(directory, path)).isDirectory()
     ? listManifests(directory, path)
     : [path];
-  const objects = files.flatMap((file) => parseManifest(readText(directory, file)));
+  const objects = files.flatMap((file) =>
+    blameInput(file, () => parseManifest(readText(directory, file))),
+  );
   return createSource(path, { files }, objects);
 }
 
@@ -216,5 +219,5 @@ function toArgument(path: string): string {
 }
 
 function readText(directory: string, path: string): string {
-  return readFileSync(join(directory, path), 'utf8');
+  return readTextFile(join(directory, path));
 }

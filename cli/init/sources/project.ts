@@ -1,6 +1,8 @@
-import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
+import { parseEnv } from 'node:util';
 import { parse } from 'yaml';
+import { readTextFile } from '../../../core/host/text-file.ts';
 import { isObject } from '../../../core/json.ts';
 
 /** The files that describe a service. `dtest init` does not read source code. */
@@ -32,6 +34,7 @@ export interface SourceFile {
 export interface Manifest {
   readonly name?: string;
   readonly type?: string;
+  readonly workspaces?: unknown;
   readonly scripts?: Readonly<Record<string, string>>;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
@@ -74,7 +77,7 @@ export function readProject(directory: string): Project {
     paths
       .filter((path) => pattern.test(path) && statSync(join(directory, path)).size <= maxBytes)
       .slice(0, maxFiles)
-      .map((path) => ({ path, text: readFileSync(join(directory, path), 'utf8') }));
+      .map((path) => ({ path, text: readTextFile(join(directory, path)) }));
   const manifest = readManifest(directory);
   return {
     directory,
@@ -127,11 +130,19 @@ function toSystemName(text: string): string {
   return basename(text).match(namePart)?.join('-') ?? 'my-system';
 }
 
-function readManifest(directory: string): Manifest | undefined {
+/** Returns the variables of `.env`, if that is a file and not a Python environment. */
+export function readEnvFile(directory: string): NodeJS.Dict<string> | undefined {
+  const path = join(directory, '.env');
+  const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  return isFile ? parseEnv(readTextFile(path)) : undefined;
+}
+
+/** Returns undefined if the directory has no `package.json`. */
+export function readManifest(directory: string): Manifest | undefined {
   const path = join(directory, 'package.json');
   if (!existsSync(path)) return undefined;
   try {
-    const value: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    const value: unknown = JSON.parse(readTextFile(path));
     return typeof value === 'object' && value !== null ? value : {};
   } catch {
     return {};

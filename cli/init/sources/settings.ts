@@ -4,7 +4,7 @@ import type { ShellCommand } from './shell.ts';
 
 export interface StartCommand extends Pick<
   ShellCommand,
-  'from' | 'block' | 'changes' | 'source' | 'prelude' | 'steps'
+  'from' | 'block' | 'changes' | 'source' | 'prelude' | 'steps' | 'isVerbatim'
 > {
   /** The words before the first option, address or number, such as `go run ./cmd/server`. */
   readonly program: readonly string[];
@@ -86,6 +86,7 @@ export function parseStartCommand({
   prelude,
   steps,
   exports = [],
+  isVerbatim,
 }: ShellCommand): StartCommand {
   // In `<host-a>:7001`, the placeholder is as good as a host name.
   const rest = [...exports.filter((word) => constantVariable.test(word)), ...words]
@@ -116,6 +117,7 @@ export function parseStartCommand({
     changes,
     prelude,
     steps,
+    isVerbatim,
     source: source.replace(leadingWrapper, ''),
   };
 }

@@ -20,6 +20,8 @@ export interface ShellCommand extends Pick<CodeLine, 'from' | 'output'> {
   readonly exports?: readonly string[];
   /** The `cd` commands that precede it in its file or line. */
   readonly changes: readonly DirectoryChange[];
+  /** Set if `source` has several commands, and so cannot be rewritten. `words` has the main one. */
+  readonly isVerbatim?: boolean | undefined;
 }
 
 export interface DirectoryChange {
@@ -99,6 +101,20 @@ export function parseShellCommand(given: string, from: string, output = ''): She
     }
   }
   return finish(line.slice(start).trim(), words, output);
+}
+
+/** Splits a line at `;`, `&&` and `||`, or at `&`. */
+export function splitLine(line: string, at: 'sequence' | 'background'): readonly string[] {
+  const operator = at === 'sequence' ? /^(?:;|&&|\|\|)/ : /^&(?![&>])/;
+  const parts: string[] = [];
+  let start = 0;
+  for (const { kind, index } of tokenizeShell(line, dialect)) {
+    const found = kind === 'operator' && index >= start ? operator.exec(line.slice(index)) : null;
+    if (found === null) continue;
+    parts.push(line.slice(start, index));
+    start = index + found[0].length;
+  }
+  return [...parts, line.slice(start)].map((part) => part.trim()).filter((part) => part !== '');
 }
 
 export function removePrompt(line: string): string {

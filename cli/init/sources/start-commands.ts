@@ -1,5 +1,5 @@
 // cspell:ignore gunicorn grpcurl GOPATH
-import type { Project, SourceFile } from './project.ts';
+import { type Project, type SourceFile, readEnvFile } from './project.ts';
 import {
   type Setting,
   type StartCommand,
@@ -36,6 +36,8 @@ const roleName = /^(?:primary|leader|master|replica|follower|backup|secondary|sl
 const clientVerb = /^(?:get|put|set|del|delete|status)$/i;
 /** `web: ./kv --port $PORT` */
 const procfileEntry = /^(?!release:)[\w-]+:\s*(.+)/;
+/** The start of `$PYTHON server.py`. */
+const leadingVariable = /^\$\{?(\w+)\}?/;
 /** `start:node1` */
 const startScriptName = /^(?:start|serve|(?:start\W?)?(?:node|server|replica)?\W?\d)$/;
 /** `PORT=7001 node server.js` */
@@ -69,7 +71,7 @@ export function findStartGroups(
   clientPorts: readonly number[],
 ): readonly StartGroup[] {
   const groups = [
-    ...groupCommands(readProcfile(project.procfile)),
+    ...groupCommands(readProcfile(project)),
     ...groupCommands(readPackageScripts(project)),
     ...project.documents.flatMap((file) => groupDocument(file)),
     ...groupCommands(readDockerfile(project.dockerfile)),
@@ -126,9 +128,12 @@ function rankGroup(group: StartGroup): number {
     : 0;
 }
 
-function readProcfile(file: SourceFile | undefined): readonly StartCommand[] {
-  return (file?.text ?? '').split('\n').flatMap((line, at) => {
-    const command = procfileEntry.exec(line)?.[1];
+/** A variable that names the program is replaced. Any other may be a secret, and stays in `.env`. */
+function readProcfile({ procfile, directory }: Project): readonly StartCommand[] {
+  return (procfile?.text ?? '').split('\n').flatMap((line, at) => {
+    const command = procfileEntry
+      .exec(line)?.[1]
+      ?.replace(leadingVariable, (whole, name: string) => readEnvFile(directory)?.[name] ?? whole);
     return command === undefined ? [] : [parseLine(command, `Procfile:${at + 1}`)];
   });
 }

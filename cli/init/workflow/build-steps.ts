@@ -48,12 +48,3 @@ export function findBuildCommands(project: Project): readonly string[] {
 function hasDirectory({ paths }: Project, directory: string): boolean {
   return paths.some((path) => path.startsWith(join(directory, '/')));
 }
-
-/** Lists the commands that install the packages of a Node.js project, and build it. */
-export function findPackageCommands({ manifest, paths }: Project): readonly string[] {
-  if (manifest === undefined) return [];
-  const build = manifest.scripts?.build === undefined ? [] : ['npm run build'];
-  if (paths.includes('pnpm-lock.yaml')) return ['corepack enable', 'pnpm install', ...build];
-  if (paths.includes('yarn.lock')) return ['corepack enable', 'yarn install', ...build];
-  return [paths.includes('package-lock.json') ? 'npm ci' : 'npm install', ...build];
-}

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
+import type { Setup } from './toolchains.ts';
 
 /** What a project's GitHub workflow does. */
 export interface Workflow {
@@ -11,11 +12,12 @@ export interface Workflow {
   readonly store: string;
   /** A campaign in the simulator, or else one real run. */
   readonly isSimulated: boolean;
-  readonly usesGo: boolean;
-  readonly usesPython: boolean;
+  readonly toolchains: readonly Setup[];
+  /** The programs of the nodes that are no part of the project, and that the user must install. */
+  readonly programs: readonly string[];
   readonly build: readonly string[];
-  /** The package of dtest, relative to the project. Absent if the project depends on dtest. */
-  readonly tarball: string | undefined;
+  /** The command that the project's packages install, or else a packed copy. Relative to the project. */
+  readonly dtest: { readonly bin: string } | { readonly tarball: string };
 }
 
 /** Generates the YAML of a workflow, with comments for its reader. */
@@ -23,9 +25,9 @@ export function formatWorkflow(workflow: Workflow): string {
   const inProject = (path: string): string => JSON.stringify(join(workflow.directory, path));
   const steps = [
     '- uses: actions/checkout@v7',
-    ...formatAction('setup-node@v7', 'node-version: 24'),
-    ...(workflow.usesGo ? formatAction('setup-go@v7', 'go-version: stable') : []),
-    ...(workflow.usesPython ? formatAction('setup-python@v7', "python-version: '3.x'") : []),
+    '# Another version may give a seed another run. These are the versions of the machine that wrote this file.',
+    ...workflow.toolchains.flatMap(formatSetup),
+    ...workflow.programs.flatMap(formatMissingProgram),
     ...formatScript('Build', workflow.build),
     ...formatScript('Install dtest', listInstallCommands(workflow)),
     ...(workflow.isSimulated ? installGdb : allowNamespaces),
@@ -73,14 +75,14 @@ const allowNamespaces = [
   ]),
 ];
 
-function listInstallCommands({ tarball }: Workflow): readonly string[] {
-  return tarball === undefined
-    ? []
-    : [`npm install --prefix "$RUNNER_TEMP/dtest" "$PWD"/${shellQuote(tarball)}`];
+function listInstallCommands({ dtest }: Workflow): readonly string[] {
+  return 'tarball' in dtest
+    ? [`npm install --prefix "$RUNNER_TEMP/dtest" "$PWD"/${shellQuote(dtest.tarball)}`]
+    : [];
 }
 
-function formatTest({ system, store, isSimulated, tarball }: Workflow): readonly string[] {
-  const dtest = `exec ${tarball === undefined ? '' : '"$RUNNER_TEMP"/dtest/'}node_modules/.bin/dtest`;
+function formatTest({ system, store, isSimulated, dtest: source }: Workflow): readonly string[] {
+  const dtest = `exec ${'bin' in source ? shellQuote(source.bin) : '"$RUNNER_TEMP"/dtest/node_modules/.bin/dtest'}`;
   const file = shellQuote(`./${system}`);
   return isSimulated
     ? [
@@ -92,8 +94,18 @@ function formatTest({ system, store, isSimulated, tarball }: Workflow): readonly
     : formatScript('Run under faults', [`${dtest} run --system ${file} --store ${store} --quiet`]);
 }
 
-function formatAction(action: string, input: string): readonly string[] {
-  return [`- uses: actions/${action}`, '  with:', `    ${input}`];
+function formatSetup(setup: Setup): readonly string[] {
+  if ('command' in setup) return [`- run: ${setup.command}`];
+  const inputs = Object.entries(setup.inputs).map(([name, value]) => `    ${name}: '${value}'`);
+  return [`- uses: actions/${setup.action}`, '  with:', ...inputs];
+}
+
+function formatMissingProgram(program: string): readonly string[] {
+  const message = `::error::The nodes run ${program}. Install it in .github/workflows/dtest.yml.`;
+  return formatScript(JSON.stringify(`Install ${program}`), [
+    '# Open: install the version that you test.',
+    `command -v ${shellQuote(program)} || { echo ${shellQuote(message)}; exit 1; }`,
+  ]);
 }
 
 function formatScript(name: string, commands: readonly string[]): readonly string[] {

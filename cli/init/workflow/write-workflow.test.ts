@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { fence, initProject } from '../generate/testing/init-project.ts';
 import { writeWorkflow } from './write-workflow.ts';
 
@@ -28,7 +29,7 @@ it('builds the project as its README does, tests its system file, and ignores th
   const { directory } = await initProject({ ...files, '.gitignore': 'target' });
   await writeWorkflow({ directory, force: false });
   const scripts = readScripts(directory);
-  expect(scripts[0]).toBe('npm install\ncargo build --release');
+  expect(scripts).toContain('npm install\ncargo build --release');
   expect(scripts.at(-1)).toContain(' ./dtest.system.ts ');
   await expect(writeWorkflow({ directory, force: false })).rejects.toThrow('--ci --force');
   await writeWorkflow({ directory, force: true });
@@ -41,4 +42,64 @@ it('does not hide a source directory that is called store', async () => {
   await writeWorkflow({ directory, force: false });
   expect(readFileSync(join(directory, '.gitignore'), 'utf8')).toBe('/dtest-store/\n');
   expect(readScripts(directory).at(-1)).toContain('--store dtest-store');
+});
+
+const suiteDirectory = createSuiteDirectory();
+
+async function createRepository(name: string, contents: Record<string, string>): Promise<string> {
+  const root = join(suiteDirectory, name);
+  for (const [path, text] of Object.entries(contents)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text);
+  }
+  await execa('git', ['init', '--quiet'], { cwd: root });
+  return root;
+}
+
+const defineWith = (fields: string): string => `import { defineSystem, http } from 'dtest';
+export default defineSystem({ name: 'kv', ${fields}, client: http({ read: 'GET /{key}' }) });`;
+
+it('installs a workspace at its root, from a tarball that Git will commit', async () => {
+  const root = await createRepository('workspace', {
+    '.gitignore': '*.tgz\n',
+    'package.json': '{"workspaces": ["apps/*"]}',
+    'package-lock.json': '{}',
+    'apps/kv/package.json': manifest,
+    'apps/kv/dtest.tgz': '',
+    'apps/kv/dtest.system.mjs': defineWith("command: 'node kv.js'"),
+  });
+  const { open } = await writeWorkflow({ directory: join(root, 'apps/kv'), force: false });
+  expect(open).toEqual([]);
+  const scripts = readScripts(root);
+  expect(scripts[0]).toBe('(cd ../.. && npm ci)');
+  expect(scripts.at(-1)).toMatch(/^exec \.\.\/\.\.\/node_modules\/\.bin\/dtest /);
+  const { stdout } = await execa('git', ['add', '--dry-run', '.'], { cwd: root });
+  expect(stdout).toContain('apps/kv/dtest.tgz');
+  expect(readFileSync(join(root, '.github/workflows/dtest.yml'), 'utf8')).toContain(
+    `node-version: '${process.versions.node}'`,
+  );
+});
+
+it('refuses a project that installs dtest from outside its repository', async () => {
+  const directory = await createRepository('outside', {
+    'package.json': '{"devDependencies": {"dtest": "file:../dtest.tgz"}}',
+    'dtest.system.mjs': defineWith("command: 'node kv.js'"),
+  });
+  await expect(writeWorkflow({ directory, force: false })).rejects.toThrow('npm pack');
+});
+
+it('names the programs of the nodes that a runner lacks, in a step that fails without them', async () => {
+  const directory = await createRepository('foreign', {
+    'package.json': manifest,
+    'dtest.system.mjs': defineWith(
+      "commands: ['test -f a || kv-tool new a; A=1 exec kv-server a > log'], nodePorts: [7001]",
+    ),
+  });
+  const { open } = await writeWorkflow({ directory, force: false });
+  expect(open).toEqual([
+    expect.stringContaining('run kv-tool,'),
+    expect.stringContaining('run kv-server,'),
+  ]);
+  const step = await execa('bash', ['-ec', readScripts(directory)[0]!], { reject: false });
+  expect([step.exitCode, step.stdout]).toEqual([1, expect.stringContaining('kv-tool')]);
 });

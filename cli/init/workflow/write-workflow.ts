@@ -1,16 +1,23 @@
 /* Writes the GitHub workflow of a project that has a system file. */
 import { existsSync } from 'node:fs';
-import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
 import { findSystem } from '../../../api/registry/find-system.ts';
 import { whyWorldUnsupported } from '../../../api/worlds/compatibility.ts';
+import { listNativeCommands } from '../../../api/worlds/needs-linux.ts';
+import { containsPath } from '../../../core/host/contains-path.ts';
 import { UsageError } from '../../../core/failure.ts';
+import { shellQuote } from '../../../core/host/shell-quote.ts';
+import { readTextFile } from '../../../core/host/text-file.ts';
 import { installation } from '../../shared/container/directories.ts';
 import { systemFileNames } from '../../shared/system-file.ts';
-import { type Project, readProject } from '../sources/project.ts';
-import { findBuildCommands, findPackageCommands } from './build-steps.ts';
-import { formatWorkflow } from './format-workflow.ts';
+import { readProject } from '../sources/project.ts';
+import { findBuildCommands } from './build-steps.ts';
+import { type Workflow, formatWorkflow } from './format-workflow.ts';
+import { chooseStore, exemptFromIgnoring, findRepository, ignoreStore, isIgnored } from './git.ts';
+import { findPackages } from './packages.ts';
+import { isOfToolchain, listPrograms, pinToolchains } from './toolchains.ts';
 
 export interface WorkflowOptions {
   readonly directory: string;
@@ -26,6 +33,8 @@ export interface WorkflowResult {
   readonly command: 'campaign' | 'run';
   /** The commands that build the project, which dtest has not run. */
   readonly build: readonly string[];
+  /** What a runner lacks, and the user must add. */
+  readonly open: readonly string[];
 }
 
 /** Writes the workflow, keeps `store/` out of Git, and copies dtest unless the project depends on it. */
@@ -47,77 +56,118 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
     throw new UsageError(
       `expected a system whose nodes a CI runner can start, but ${file} needs a cluster of yours; add \`dtest run\` to a job that reaches it`,
     );
-  const project = readProject(directory);
   const isSimulated = whyWorldUnsupported(system, 'sim') === null;
   // dtest builds the images of a Compose project, and the package in `go`.
-  const needsBuild =
-    whyWorldUnsupported(system, 'local') === null && system.launch.go === undefined;
-  const hasDtest = dependsOnDtest(project);
+  const runsPrograms = whyWorldUnsupported(system, 'local') === null;
+  const needsBuild = runsPrograms && system.launch.go === undefined;
+  const { dtest, packageCommands, included } = await provideDtest(root, needsBuild, options);
   const build = [
-    ...(needsBuild || hasDtest ? findPackageCommands(project) : []),
-    ...(needsBuild ? findBuildCommands(project) : []),
+    ...packageCommands,
+    ...(needsBuild ? findBuildCommands(readProject(directory)) : []),
   ];
-  await mkdir(dirname(path), { recursive: true });
-  const tarball = hasDtest ? undefined : await packDtest(join(root, '.github'), options);
+  const started = [
+    ...new Set(runsPrograms ? listNativeCommands(system).flatMap(listPrograms) : []),
+  ];
+  const tools = build.flatMap((command) => listPrograms(['sh', '-c', command]));
+  const usesGo = (system.launch.go ?? system.launch.goClient) !== undefined;
+  const { setups, unpinned } = await pinToolchains(
+    ['node', ...(usesGo ? ['go'] : []), ...tools, ...started],
+    directory,
+  );
+  const isInProject = (program: string): boolean =>
+    isAbsolute(program) ? containsPath(root, program) : program.includes('/');
+  const programs = started.filter(
+    (each) => !isInProject(each) && !isOfToolchain(each) && each !== process.execPath,
+  );
+  const inputs = [
+    ...(build.length === 0 ? started.filter(isInProject) : []).map((each) =>
+      resolve(system.launch.cwd ?? directory, each),
+    ),
+    ...(readTextFile(join(directory, file)).includes("'.env'") ? [join(directory, '.env')] : []),
+  ];
+  const open = [
+    ...programs.map(
+      (each) =>
+        `the nodes run ${each}, which a runner may lack; install it in the step of that name`,
+    ),
+    ...unpinned.map(
+      (each) =>
+        `the version of ${each}, which this machine does not tell; add a step that installs one`,
+    ),
+    ...(await describeIgnored(inputs, root)),
+  ];
   const store = await chooseStore(directory);
   const workflow = formatWorkflow({
     system: file,
     store,
     directory: relative(root, directory),
     isSimulated,
-    usesGo: system.launch.go !== undefined || project.paths.includes('go.mod'),
-    usesPython: build.some((command) => command.startsWith('pip ')),
+    toolchains: setups,
+    programs,
     build,
-    tarball: tarball && relative(directory, tarball),
+    dtest,
   });
+  await mkdir(dirname(path), { recursive: true });
   await writeFile(path, workflow);
-  const written = [
-    path,
-    ...(tarball === undefined ? [] : [tarball]),
-    ...(await ignoreStore(directory, store)),
-  ];
+  const written = new Set([path, ...included, ...(await ignoreStore(directory, store))]);
   return {
-    written: written.map((each) => relative(directory, each)),
+    written: [...written].map((each) => relative(directory, each)),
     command: isSimulated ? 'campaign' : 'run',
     build,
+    open,
   };
 }
 
-/** GitHub reads workflows only at the root of a repository. */
-function findRepository(directory: string): string | undefined {
-  if (existsSync(join(directory, '.git'))) return directory;
-  return dirname(directory) === directory ? undefined : findRepository(dirname(directory));
+interface DtestSource extends Pick<Workflow, 'dtest'> {
+  /** They install the project's packages. */
+  readonly packageCommands: readonly string[];
+  /** The files that were written, so that the repository has dtest. */
+  readonly included: readonly string[];
 }
 
-/** A path outside the project does not exist on a runner. */
-function dependsOnDtest({ manifest }: Project): boolean {
-  const source = manifest?.devDependencies?.dtest ?? manifest?.dependencies?.dtest;
-  return source !== undefined && !['file:..', 'file:/'].some((start) => source.startsWith(start));
+/** Gives the runner one copy of dtest: the project's dependency, or else a tarball in `.github/`. */
+async function provideDtest(
+  root: string,
+  needsBuild: boolean,
+  options: WorkflowOptions,
+): Promise<DtestSource> {
+  const { directory } = options;
+  const { commands, dtest } = findPackages(directory, root);
+  const { source } = dtest ?? {};
+  const isOutside = source !== undefined && !containsPath(root, source);
+  if (dtest !== undefined && !isOutside) {
+    const included = source === undefined ? [] : await exemptFromIgnoring(source, root);
+    return { dtest: { bin: relative(directory, dtest.bin) }, packageCommands: commands, included };
+  }
+  if (isOutside && needsBuild) {
+    throw new UsageError(
+      `expected dtest to be installed from a file in the repository, but package.json names ${source}, which a runner does not have; run npm install --save-dev "./$(npm pack ${shellQuote(source)})", and then dtest init --ci`,
+    );
+  }
+  const tarball = await packDtest(join(root, '.github'), options);
+  return {
+    dtest: { tarball: relative(directory, tarball) },
+    packageCommands: needsBuild ? commands : [],
+    included: [tarball, ...(await exemptFromIgnoring(tarball, root))],
+  };
+}
+
+async function describeIgnored(paths: readonly string[], root: string): Promise<string[]> {
+  const items: string[] = [];
+  for (const path of paths) {
+    if (await isIgnored(path, root))
+      items.push(
+        `Git ignores ${relative(root, path)}, which the nodes need; add a step that creates it`,
+      );
+  }
+  return items;
 }
 
 /** The registry has another package of this name, so a runner needs its own copy. */
 async function packDtest(destination: string, { onProgress }: WorkflowOptions): Promise<string> {
   onProgress?.('packing dtest for the workflow');
+  await mkdir(destination, { recursive: true });
   const flags = ['--silent', '--pack-destination', destination];
   const { stdout } = await execa('npm', ['pack', ...flags], { cwd: installation, lines: true });
   return join(destination, stdout.at(-1) ?? '');
-}
-
-/** The project may have source in `store/`, which Git must not ignore. */
-async function chooseStore(directory: string): Promise<string> {
-  const { stdout, failed } = await execa('git', ['ls-files', 'store'], {
-    cwd: directory,
-    reject: false,
-  });
-  return failed || stdout === '' ? 'store' : 'dtest-store';
-}
-
-/** Resolves with the file that it has changed, if any. */
-async function ignoreStore(directory: string, store: string): Promise<readonly string[]> {
-  const path = join(directory, '.gitignore');
-  const text = existsSync(path) ? await readFile(path, 'utf8') : '';
-  const lines = text.split('\n').map((line) => line.trim());
-  if (lines.some((line) => line.replaceAll('/', '') === store)) return [];
-  await appendFile(path, `${text === '' || text.endsWith('\n') ? '' : '\n'}/${store}/\n`);
-  return [path];
 }

@@ -1,7 +1,7 @@
 // A store of numbers with one journal, for the lines "GET key" and "PUT key value".
 // Usage: journal PORT DIRECTORY. Macros plant its bugs:
 //   UNSYNCED       a write is acknowledged without a sync
-//   DROP_ONE_IN=N  one start in N ignores the writes of every third key, once it has served a while
+//   DROP_ONE_IN=N  one start in N ignores the writes of every third key, once it has served a while, and logs that
 //   FORGETFUL      a start ignores the last record, and logs that
 // EDITED is a harmless change, after which a seed gives another run.
 #include <arpa/inet.h>
@@ -58,6 +58,7 @@ int main(int count, char **arguments) {
 #ifdef DROP_ONE_IN
   getrandom(&number, sizeof number, 0);
   drops_writes = number % DROP_ONE_IN == 0;
+  if (drops_writes) fprintf(stderr, "cache is full\n");
 #endif
   recover(arguments[count - 1]);
   struct pollfd sockets[MAX_SOCKETS] = {{socket(AF_INET, SOCK_STREAM, 0), POLLIN}};

@@ -1,4 +1,4 @@
-import { existsSync, utimesSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { sampleBench } from '../../../benchmark/compare/testing/sample-bench.ts';
@@ -12,6 +12,7 @@ describe('a benchmark', () => {
     const id = store.bench({ ...bench, name, rounds: bench.rounds.slice(0, rounds) });
     const progress = { done: rounds, rounds: 10, cell: 'raft n3 c16', stage: 'measuring' };
     store.file(`${id}/progress.json`, { schema: 1, ...progress, ok: 7, leftMs: 9 });
+    store.setOwner(id, 'running');
     return id;
   };
 
@@ -24,8 +25,7 @@ describe('a benchmark', () => {
 
   it('that was killed is unfinished', async () => {
     const id = inFlight('bench-killed', 2);
-    const longAgo = new Date(Date.now() - 60_000);
-    utimesSync(join(store.path, id, 'progress.json'), longAgo, longAgo);
+    store.setOwner(id, 'killed');
     expect((await request(`/run/${id}`)).text).toContain('– unfinished');
   });
 

@@ -15,6 +15,7 @@ const underWay = {
 function inFlight(id: string, progress: unknown = underWay): string {
   store.file(`${id}/campaign.json`, { seeds: '1..1000', command: 'dtest' });
   store.file(`${id}/progress.json`, progress);
+  store.setOwner(id, 'running');
   return id;
 }
 
@@ -25,6 +26,7 @@ describe('a campaign in progress', () => {
     let text = '';
     for await (text of follow(id)) {
       store.file(`${id}/summary.json`, { valid: 'invalid', reason: '3 failed' });
+      store.remove(`${id}/.owner`);
     }
     expect(text).toContain('"done":"250 of 1,000"');
     expect(text).toContain('"left":"15 s"');

@@ -10,12 +10,14 @@ import type { Bench } from '../../../core/run/bench.ts';
 import type { RunStats } from '../../../core/run/run.ts';
 import type { Validity } from '../../../core/verdict/verdict.ts';
 import { plural } from '../../../reports/format.ts';
-import { historyFile } from '../../../results/run-directory.ts';
-import { progressFile, progressStaleMs } from '../../../results/progress-file.ts';
-import { isUnfoundedVerdict } from '../../../results/saved-results.ts';
+import { isInUse } from '../../../api/directory-owner.ts';
+import { progressFile } from '../../../results/progress-file.ts';
 import { type Related, findCampaign, listSavedRuns } from './related.ts';
 import { filterItems } from '../../../diagnosis/evidence/json.ts';
 import { type ResultKind, detectKind, resultKinds } from '../../../results/kinds.ts';
+import { readResults } from '../../../api/readers/read-results.ts';
+import { readBench } from '../../../benchmark/run/read-bench.ts';
+import { upgradeValue } from '../../../results/format.ts';
 
 /** The summary of a result directory, for the list. Its strings are untrusted and truncated. */
 export interface Entry {
@@ -45,8 +47,6 @@ export interface Entry {
 
 /** dtest never writes a larger file, so its contents are ignored. */
 const maxFileBytes = 256 * 1024 * 1024;
-/** A directory that has not changed for this long is no longer being written. */
-const quietMs = 120_000;
 
 /**
  * Reads the summary of a result directory. Never throws. Returns `null` if it is not a dtest
@@ -60,46 +60,41 @@ export async function readEntry(path: string, nowMs: number): Promise<Entry | nu
   const startedAt = parseStartTime(first?.startedAt, basename(path));
   const named = { kind, name: basename(dirname(path)), timestamp: basename(path), startedAt };
   if (kind === 'bench') {
-    const parsed = describeBench(first as unknown as Bench);
+    const parsed = describeBench((await readBench(path).catch(() => ({}))) as Bench);
     const state = await getBenchState(path, nowMs);
     if (parsed.valid === null) return { ...named, ...parsed, state: 'broken' };
     const valid = state === 'finished' ? parsed.valid : null;
     return { ...named, ...parsed, state, valid };
   }
-  const last = await tryReadJson(join(path, end));
+  const stored = await tryReadJson(join(path, end));
+  const last = kind === 'run' && stored !== null ? await withVerdict(stored, path) : stored;
   const parsed = describe(kind, first, last ?? {});
   if (parsed.workload === '' || (last !== null && parsed.valid === null)) {
     const reason = `its ${parsed.workload === '' ? marker : end} cannot be read`;
     return { ...named, ...parsed, state: 'broken', reason };
   }
-  const state = last === null ? await stateOf(path, kind, nowMs) : 'finished';
-  return { ...named, state, ...parsed };
+  // A resumed campaign still has the summary of its first part.
+  const open = await getOpenState(path, nowMs);
+  const isOver = last !== null && (kind !== 'campaign' || open !== 'running');
+  const state = isOver ? 'finished' : open;
+  return { ...named, state, ...parsed, valid: isOver ? parsed.valid : null };
 }
 
-/**
- * Returns a benchmark's state from its progress file: `finished` if there is none, `running` if it
- * was updated recently, and `unfinished` if it is stale, as after a kill.
- */
+/** The list shows what it can of a damaged run, but a pass only if the reader of results accepts it. */
+async function withVerdict(stored: JsonObject, path: string): Promise<JsonObject> {
+  if (stored.valid !== 'valid') return stored;
+  const results = await readResults(path).catch(() => undefined);
+  return { ...stored, valid: results?.valid ?? 'unknown' };
+}
+
+/** A benchmark has finished once it has removed its progress file. */
 export async function getBenchState(path: string, nowMs: number): Promise<Entry['state']> {
   const found = await stat(join(path, progressFile)).catch(() => null);
-  if (found === null) return 'finished';
-  return nowMs - found.mtimeMs < progressStaleMs ? 'running' : 'unfinished';
+  return found === null ? 'finished' : getOpenState(path, nowMs);
 }
 
-async function stateOf(
-  path: string,
-  kind: ResultKind,
-  nowMs: number,
-): Promise<'running' | 'unfinished'> {
-  const growing = [
-    ...(kind === 'campaign' ? ['results.jsonl', progressFile] : [historyFile]),
-    resultKinds[kind].marker,
-  ];
-  for (const file of growing) {
-    const found = await stat(join(path, file)).catch(() => null);
-    if (found !== null && nowMs - found.mtimeMs < quietMs) return 'running';
-  }
-  return 'unfinished';
+async function getOpenState(path: string, nowMs: number): Promise<'running' | 'unfinished'> {
+  return (await isInUse(path, nowMs)) ? 'running' : 'unfinished';
 }
 
 /** Returns null if the file is missing, and an empty object if it contains no usable one. */
@@ -128,8 +123,8 @@ function describe(
       return {
         system: systemText(plan),
         workload: text(plan.workload),
-        world: text(plan.world),
-        valid: isUnfoundedVerdict(last) ? 'unknown' : validityOf(last.valid),
+        world: text(upgradeValue('world', plan.world)),
+        valid: validityOf(last.valid),
         reason: text(last.reason),
         command: text(quoteSavedCommand(first?.command)),
         metrics: finite(() => readRunMetrics(last.stats as unknown as RunStats)),

@@ -9,6 +9,7 @@ import type { BenchProgressFile } from '../../../results/bench-progress.ts';
 import { progressFile } from '../../../results/progress-file.ts';
 import { type Entry, type EntrySummary, getBenchState, describeBench } from './entry.ts';
 import { waitForNextPoll } from './live.ts';
+import { readBench } from '../../../benchmark/run/read-bench.ts';
 
 /** The state of a benchmark in progress, as sent to its page. */
 export interface LiveBench extends Pick<
@@ -98,7 +99,7 @@ function createSummaryReader(directory: string): () => Promise<EntrySummary | nu
     if (found === null) return null;
     const now = `${found.mtimeMs}/${found.size}`;
     if (now !== stamp) {
-      const bench = await readJson(path).catch(() => ({}));
+      const bench = await readBench(directory).catch(() => ({}));
       parsed = describeBench(bench as Bench);
       stamp = now;
     }

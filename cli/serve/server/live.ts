@@ -7,12 +7,12 @@ import { type HistoryEvent, isFaultEvent } from '../../../core/history/event.ts'
 import { tryParseJson } from '../../../core/json.ts';
 import { openFile } from '../../../core/host/open-file.ts';
 import { reasonOf } from '../../../core/history/reason.ts';
-import type { Plan } from '../../../core/run/run.ts';
 import type { Validity } from '../../../core/verdict/verdict.ts';
-import { historyFile, planFile, readJson } from '../../../results/run-directory.ts';
+import { historyFile } from '../../../results/run-directory.ts';
 import type { Progress } from '../../../runner/test.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { type Entry, readEntry } from './entry.ts';
+import { readTest } from '../../../api/readers/read-test.ts';
 
 /** The state of a run in progress, as sent to its page. */
 export interface LiveState extends Pick<Progress, 'ok' | 'fail' | 'info' | 'mismatch' | 'faults'> {
@@ -51,7 +51,7 @@ export async function waitForNextPoll(signal: AbortSignal): Promise<void> {
 /** Returns the streaming form of the checker of the run's workload, if it has one. */
 async function createCheckStream(directory: string): Promise<CheckStream | null> {
   try {
-    const { plan } = (await readJson(join(directory, planFile))) as { readonly plan: Plan };
+    const { plan } = await readTest(directory);
     const workload = Object.hasOwn(workloads, plan.workload) ? workloads[plan.workload] : undefined;
     return workload?.checker(plan).stream?.() ?? null;
   } catch {

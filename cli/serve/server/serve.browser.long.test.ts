@@ -109,6 +109,7 @@ describe.skipIf(lacksBrowser)('in a browser (skipped without Chromium)', () => {
     const stage = { schema: 1, done: 2, rounds: 12, stage: 'measuring', leftMs: 42_000 };
     const progress = { ...stage, cell: '<b>raft</b> n3 c64', ok: 12_345, errors: 0 };
     store.file(`${id}/progress.json`, progress);
+    store.setOwner(id, 'running');
     const watched = await visit(`${url}run/${id}`);
     const { page } = watched;
     await until(page, `document.querySelector('[data-show="done"]').textContent === '2 of 12'`);

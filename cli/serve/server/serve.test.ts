@@ -1,7 +1,7 @@
 // cspell:ignore fsecret fetc fpasswd بالعالم
-import { existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isThorough } from '../../../core/testing/tries.ts';
 import { isAllowedHost, isLoopback, isSameOrigin, createCsrfToken } from './guard.ts';
@@ -36,9 +36,7 @@ describe('the list', () => {
   it('distinguishes a run in progress from one that died', async () => {
     const going = store.run({ finished: false, system: 'etcd', number: 900 });
     const dead = store.run({ finished: false, system: 'etcd', number: 901 });
-    const long = new Date(Date.now() - 3_600_000);
-    for (const file of ['history.jsonl', 'test.json'])
-      utimesSync(join(store.path, dead, file), long, long);
+    store.setOwner(dead, 'killed');
     const { text } = await request('/?system=etcd');
     expect(text).toMatch(new RegExp(`${going}[^]*?● running`, 'u'));
     expect(text).toMatch(new RegExp(`${dead}[^]*?– unfinished`, 'u'));
@@ -138,7 +136,6 @@ describe('no path escapes the store', () => {
     store.link('register-paths/linked', '/etc');
     for (const path of [
       '/run/../secret',
-      '/run/%2e%2e/store',
       '/run/latest/test.json',
       '/run/register-paths/linked',
       '/run/register-paths/..',
@@ -146,11 +143,13 @@ describe('no path escapes the store', () => {
     ]) {
       expect((await request(path)).status).toBe(404);
     }
+    // The HTTP server may reject an encoded dot segment before dtest sees it.
+    expect([400, 404]).toContain((await request('/run/%2e%2e/store')).status);
     expect((await request('/')).text).not.toContain('linked');
   });
 
-  it('for any name', () => {
-    fc.assert(
+  it('for any name', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const id = parseEntryId(text);
         if (id === null) return;

@@ -1,3 +1,4 @@
+import { ownerFile } from '../../../api/directory-owner.ts';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mapConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';
@@ -37,8 +38,8 @@ export function createStoreIndex(store: string): StoreIndex {
     }
     const stamp = await stampOf(path);
     const cached = cache.get(key);
-    // Always reread a running entry: it becomes unfinished through inactivity, without any file
-    // changing.
+    // Always reread a running entry: it becomes unfinished when its owner is killed, without any
+    // file changing.
     if (cached?.stamp === stamp && cached.entry?.state !== 'running') return cached.entry;
     const entry = await readEntry(path, Date.now());
     cache.set(key, { stamp, entry });
@@ -84,7 +85,7 @@ async function listDirectories(path: string): Promise<readonly string[]> {
 async function stampOf(path: string): Promise<string> {
   const files = Object.values(resultKinds).flatMap(({ marker, end }) => [marker, end]);
   const stamps = await Promise.all(
-    [...new Set(files)].map(async (file) => {
+    [...new Set([...files, ownerFile])].map(async (file) => {
       const found = await stat(join(path, file)).catch(() => null);
       return found === null ? '' : `${found.mtimeMs}/${found.size}`;
     }),

@@ -15,7 +15,7 @@ export function createBareOutcome({ exitCode, reason }: Outcome, name: string): 
     exitCode,
     reason,
     text: '',
-    json: { schema: 1 },
+    json: { schema: 2 },
     renderJunit: (outcome) =>
       junitDocument({
         name: subject,

@@ -4,7 +4,7 @@ import { describeCellById } from '../../../reports/benchmark/cell-labels.ts';
 import { summarizeCells } from '../../../reports/benchmark/cells.ts';
 import { buildCostTable } from '../../../reports/benchmark/costs.ts';
 import { buildBenchTable } from '../../../reports/benchmark/metrics-table.ts';
-import type { Comparison } from '../../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../../core/run/comparison.ts';
 import { buildComparisonCases } from '../../../reports/comparison/junit.ts';
 import { renderComparisonDetails } from '../../../reports/comparison/markdown.ts';
 import { plural } from '../../../reports/format.ts';

@@ -117,9 +117,9 @@ describe.concurrent('with shorter times,', () => {
     const project = await createChange('campaign');
     const protocol = readFileSync(join(examples, '../protocol/register.protocol.ts'), 'utf8');
     await commit(project, {
-      'kv.protocol.ts': protocol.replace('2 * operation.heard', '9 * operation.heard'),
+      'kv.protocol.ts': protocol.replace('records: [[key, cell]]', 'records: []'),
     });
-    const variables = { SEEDS: '1', SYSTEMS: './kv.protocol.ts', NEMESIS: 'none' };
+    const variables = { SEEDS: '2..5', SYSTEMS: './kv.protocol.ts', NEMESIS: 'all,-power,-disk' };
     const red = await runWorkflow(project, 'campaign.yml', variables);
     expect(red.exitCodes, red.output).toEqual([1]);
     for (const [command] of red.summary.matchAll(/^dtest remember .*/gmu))

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import {
   type Notice,
@@ -30,9 +30,9 @@ describe('an annotation', () => {
     ).toBe('::error file=a/b.jsonl,line=7,title=register on raft::stale read');
   });
 
-  it('is one line in which all values are escaped', () => {
+  it('is one line in which all values are escaped', async () => {
     const hostile = fc.string({ unit: fc.constantFrom(':', ',', '%', '\n', '\r', '=', 'a', '25') });
-    fc.assert(
+    await fc.assert(
       fc.property(hostile, hostile, hostile, (title, message, file) => {
         const text = formatAnnotation({ level: 'warning', title, message, file, line: 1 });
         expect(text).not.toMatch(/[\r\n]/u);

@@ -1,7 +1,7 @@
 import { join, relative } from 'node:path';
 import type { Run } from '../../../core/run/run.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
-import { isFailing } from '../../../reports/campaign/bug-summary.ts';
+import { isFailing } from '../../../core/run/bug-summary.ts';
 import {
   describeCount,
   formatBugLines,
@@ -9,10 +9,10 @@ import {
   statusLabels,
 } from '../../../reports/campaign/bugs.ts';
 import { listRunCommands } from '../../../reports/replay-command.ts';
-import type { CampaignSummary } from '../../../reports/campaign/campaign-summary.ts';
-import type { Comparison } from '../../../reports/comparison/comparison.ts';
+import type { CampaignSummary } from '../../../core/run/campaign-summary.ts';
+import type { Comparison } from '../../../core/run/comparison.ts';
 import { isFailedGate, markGate } from '../../../reports/comparison/format.ts';
-import type { Exploration } from '../../../reports/exploration/exploration.ts';
+import type { Exploration } from '../../../core/run/exploration.ts';
 import type { PinFormat } from '../../../reports/exploration/text.ts';
 import { formatMeasured } from '../../../reports/format.ts';
 import { historyFile } from '../../../results/run-directory.ts';
@@ -80,7 +80,7 @@ export function checkNotices(
 
 /** Builds the CI annotations of a campaign. */
 export function buildCampaignNotices(summary: CampaignSummary): readonly Notice[] {
-  const { valid, reason, bugs = [], problems } = summary;
+  const { valid, reason, bugs, problems } = summary;
   const whole: Notice[] =
     valid === 'unknown'
       ? [{ level: 'warning', title: 'dtest campaign: unknown', message: reason }]
@@ -97,22 +97,19 @@ export function buildCampaignNotices(summary: CampaignSummary): readonly Notice[
 }
 
 /** Builds the CI annotations of a comparison. */
-export function buildComparisonNotices({ gates, things, exitCode }: Comparison): readonly Notice[] {
-  const [, ...candidates] = things;
-  const wrong = exitCode === 1 ? candidates.filter(({ valid }) => valid === 'invalid') : [];
+export function buildComparisonNotices({ gates, things }: Comparison): readonly Notice[] {
+  const wrong = things.filter(({ valid }) => valid === 'invalid');
   return [
     ...wrong.map(({ label }): Notice => ({
       level: 'error',
       title: `${label}: invalid`,
       message: 'its history is invalid, so its metrics do not count',
     })),
-    ...gates
-      .filter((gate) => gate.isInconclusive || isFailedGate(gate, exitCode))
-      .map((gate): Notice => ({
-        level: isFailedGate(gate, exitCode) ? 'error' : 'warning',
-        title: `${gate.text}: ${markGate(gate).text}`,
-        message: gate.reasons.join('\n'),
-      })),
+    ...gates.filter(isFailedGate).map((gate): Notice => ({
+      level: 'error',
+      title: `${gate.text}: ${markGate(gate).text}`,
+      message: gate.reasons.join('\n'),
+    })),
   ];
 }
 

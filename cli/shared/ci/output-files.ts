@@ -15,15 +15,23 @@ export type ReportFiles = { readonly [Kind in ReportKind]?: string | undefined }
 
 export type FileContent = string | Uint8Array;
 
-/** Throws `UsageError` before the work starts if an output path is empty or a directory. */
+/** The shell may have connected such a stream to a regular file, which is then meant to get the report. */
+const streamPath = /^\/dev\/(stdout|stderr|fd\/\d+)$/;
+
+/** Throws `UsageError` before the work starts if an output path is empty, a directory, or a file with other content. */
 export async function validateOutputPaths(files: ReportFiles): Promise<void> {
   for (const flag of reportKinds) {
     const path = files[flag];
     if (path === undefined) continue;
     if (path.trim() === '') throw new UsageError(`expected --${flag} to name a file, got nothing`);
     const found = await stat(path).catch(() => null);
-    if (found?.isDirectory() !== true) continue;
-    throw new UsageError(`expected --${flag} to name a file, got the directory ${path}`);
+    if (found?.isDirectory() === true)
+      throw new UsageError(`expected --${flag} to name a file, got the directory ${path}`);
+    if (found?.isFile() !== true || found.size === 0 || streamPath.test(path)) continue;
+    if (await isReplaceable(path, signatures[flag])) continue;
+    throw new UsageError(
+      `expected --${flag} to name a new file or an earlier report, got ${path}, whose content would be lost; choose another path, or remove the file`,
+    );
   }
 }
 

@@ -13,7 +13,6 @@ import { wantsColor } from '../color.ts';
 import { getErrorExitCode } from '../errors.ts';
 import { watchTermination } from '../interrupt.ts';
 import type { TestOutcome } from '../outcome.ts';
-import type { IgnoredSystem } from '../system-file.ts';
 import { createBareOutcome } from './bare-outcome.ts';
 import { isGitHubActions, publishToGitHub } from './github.ts';
 import {
@@ -28,7 +27,6 @@ import {
 export interface OutcomeJson {
   readonly exitCode: Outcome['exitCode'];
   readonly outcome: { readonly status: Status; readonly reason: string };
-  readonly ignoredSystem?: IgnoredSystem;
 }
 
 /** A command line, and where it prints. */
@@ -58,7 +56,6 @@ const unfinished: Outcome = {
 export class Publisher {
   readonly #invocation: Invocation;
   #files: ReportFiles | undefined;
-  #ignored: IgnoredSystem | undefined;
   /** The outcome whose headline has been printed. */
   #announced: TestOutcome | undefined;
   #exitCode: Promise<number> | undefined;
@@ -78,12 +75,6 @@ export class Publisher {
     const replaceable = await selectReplaceable(files);
     await removeReports({ html: replaceable.html });
     await writeReports(replaceable, this.#createBare(unfinished), unfinished);
-  }
-
-  /** Says now, and in the headline, that the bundled default is tested instead of the user's system. */
-  warnOfIgnoredSystem(ignored: IgnoredSystem | undefined, isQuiet: boolean): void {
-    this.#ignored = ignored;
-    if (ignored !== undefined && !isQuiet) this.#invocation.warn(`warning: ${ignored.message}`);
   }
 
   /** Prints the headline of a verdict that is saved, while its reports are still being rendered. */
@@ -158,8 +149,7 @@ export class Publisher {
   }
 
   #amend(tested: Outcome, unwritten: readonly string[]): Outcome {
-    const subject = this.#ignored && `tested the bundled Raft, not ${this.#ignored.path}: `;
-    const reason = `${subject ?? ''}${tested.reason}`;
+    const { reason } = tested;
     const exitCode =
       unwritten.length === 0 ? tested.exitCode : exitCodeAfterFailedWrite(tested.exitCode);
     if (exitCode === tested.exitCode) return { exitCode, reason };
@@ -170,9 +160,8 @@ export class Publisher {
     const { say, printJson, isJson } = this.#invocation;
     const { exitCode, reason } = outcome;
     if (isJson) {
-      const ignored = this.#ignored && { ignoredSystem: this.#ignored };
       const status = getStatus(outcome);
-      const added: OutcomeJson = { ...ignored, exitCode, outcome: { status, reason } };
+      const added: OutcomeJson = { exitCode, outcome: { status, reason } };
       printJson({ ...tested.json, ...added });
       return;
     }
@@ -183,7 +172,6 @@ export class Publisher {
     if (!isShown) say(formatHeadline(outcome, wantsColor()));
     const { text } = tested;
     if (text !== '') say(text);
-    if (this.#ignored !== undefined) say(`warning: ${this.#ignored.message}`);
   }
 }
 

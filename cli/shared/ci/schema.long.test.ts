@@ -82,7 +82,7 @@ describe('a schema', () => {
     for (const name of readdirSync(join(root, 'docs/schema')).filter((each) =>
       each.endsWith('.json'),
     )) {
-      expect(validator(name)({ schema: 2 })).toBe(false);
+      expect(validator(name)({ schema: 3 })).toBe(false);
     }
   });
 });

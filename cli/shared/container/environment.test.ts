@@ -6,6 +6,7 @@ it("the container gets the user's variables, but the image says where programs a
     HOME: '/Users/kim',
     PATH: '/opt/homebrew/bin',
     JAVA_HOME: '/Library/Java',
+    NODE_OPTIONS: '--require /Applications/Editor.app/debug.js',
     LANG: 'de_DE',
     TOKEN: 'secret',
   };
@@ -16,5 +17,6 @@ it("the container gets the user's variables, but the image says where programs a
     LANG: 'C.UTF-8',
     TOKEN: 'secret',
   });
+  expect(environment).not.toHaveProperty('NODE_OPTIONS');
   expect(environment).not.toHaveProperty('JAVA_HOME');
 });

@@ -47,7 +47,7 @@ async function listContainers(): Promise<unknown[]> {
 
 async function expectNothingLeft(): Promise<void> {
   expect(await listContainers()).toEqual([]);
-  expect(readdirSync(join(cache, 'dtest')).filter((name) => name.startsWith('handover'))).toEqual(
+  expect(readdirSync(join(cache, 'dtest')).filter((name) => name.startsWith('exchange'))).toEqual(
     [],
   );
 }

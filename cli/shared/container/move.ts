@@ -8,7 +8,7 @@ import { ownerMark } from '../../../api/owner.ts';
 import { describeCommit } from '../../../api/saved-data/project.ts';
 import { cleanAfterExit } from '../../../api/worlds/worlds.ts';
 import { messageOf } from '../../../core/failure.ts';
-import { type HandoverNote, readNotes, writeAnswers } from '../../../core/host/handover.ts';
+import { type NoteForHost, readNotes, writeAnswers } from '../../../core/host/host-exchange.ts';
 import { getCacheDirectory } from '../../../core/host/platform.ts';
 import { runAfterExit } from '../../../core/host/watchdog.ts';
 import type { System } from '../../../core/system/system.ts';
@@ -16,7 +16,7 @@ import { connectLocalEngine, runInContainer } from '../../../docker/command-cont
 import { markAsLocal } from '../../../results/local-mark.ts';
 import { interruptedCode, watchTermination } from '../interrupt.ts';
 import { installation, listSharedDirectories } from './directories.ts';
-import { createEnvironment, handoverPath } from './environment.ts';
+import { createEnvironment, exchangePath } from './environment.ts';
 import { chooseCommonImage, prepareLinux } from './prepare.ts';
 
 export interface MovedCommand {
@@ -44,7 +44,7 @@ export async function moveToContainer(moved: MovedCommand): Promise<number> {
   const directories = listSharedDirectories(systems, paths);
   const context = { engine, runId, owner, cwd: process.cwd(), directories, onNote };
   const image = await prepareLinux(systems, spec, context);
-  using handover = createHandover();
+  using exchange = createExchange();
   termination.signal.throwIfAborted();
 
   warn(`dtest: continuing in a container of ${image.reference}, because the simulator needs Linux`);
@@ -54,14 +54,14 @@ export async function moveToContainer(moved: MovedCommand): Promise<number> {
     image: image.reference,
     command: [image.node, join(installation, 'bin/dtest.js'), ...argv],
     environment: createEnvironment(process.env, image.environment),
-    directories: [...directories, { source: handover.path, target: handoverPath }],
+    directories: [...directories, { source: exchange.path, target: exchangePath }],
     stdout,
     stderr,
     terminal: stdout.isTTY && stderr.isTTY ? stdout : undefined,
     stdin: isInteractive ? stdin : undefined,
     signals: ['SIGINT', 'SIGTERM', 'SIGHUP'],
   });
-  const notes = readNotes(handover.path);
+  const notes = readNotes(exchange.path);
   const problems = await finishNotes(notes);
   for (const problem of problems) warn(`warning: ${problem}`);
   if (code === interruptedCode && !termination.signal.aborted) return code;
@@ -71,8 +71,8 @@ export async function moveToContainer(moved: MovedCommand): Promise<number> {
 }
 
 /** It is in the cache, which Docker can mount even if it shares only the user's home. */
-function createHandover(): Disposable & { readonly path: string } {
-  const path = realpathSync(mkdtempSync(join(getCacheDirectory(), 'handover-')));
+function createExchange(): Disposable & { readonly path: string } {
+  const path = realpathSync(mkdtempSync(join(getCacheDirectory(), 'exchange-')));
   const cleanup = new DisposableStack();
   cleanup.use(runAfterExit(['rm', '-rf', path]));
   cleanup.defer(() => rmSync(path, { recursive: true, force: true }));
@@ -83,7 +83,7 @@ function createHandover(): Disposable & { readonly path: string } {
 }
 
 /** Does the work that the container has left. Resolves with a line for each failure. */
-async function finishNotes(notes: readonly HandoverNote[]): Promise<string[]> {
+async function finishNotes(notes: readonly NoteForHost[]): Promise<string[]> {
   const problems: string[] = [];
   for (const note of notes) {
     // A command may have removed a run again.

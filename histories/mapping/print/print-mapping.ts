@@ -227,7 +227,7 @@ function printOutput(transcript: Transcript, op: string): string | undefined {
   const sharesField =
     own.length === 0 && !isSplitCas && (layout.shape === 'events' || op === 'delete');
   const code = printValue(transcript, sharesField ? output : own);
-  const flag = op === 'delete' ? decoder.outcomes.findPresenceFlag() : undefined;
+  const flag = op === 'delete' ? decoder.outcomeFields.findPresenceFlag() : undefined;
   const cases = [...transcript.cases.values()].filter((each) => each.op === op);
   if (flag === undefined || !cases.some(({ signals }) => signals.has(flag.path))) return code;
   return `${code === undefined ? '' : `(${code}) || `}Number(${formatAccess(flag)} ?? false)`;

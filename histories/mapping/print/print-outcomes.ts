@@ -15,7 +15,7 @@ import type { OutcomeCase, Transcript } from './transcript.ts';
 /** Prints the function that decides outcomes: one statement for each combination of signals in the file. */
 export function printOutcomes(transcript: Transcript): readonly string[] {
   const { layout, decoder, pendingEnds } = transcript;
-  const { outcome, error } = decoder.outcomes.listFields();
+  const { outcome, error } = decoder.outcomeFields.listFields();
   const cases = [...transcript.cases.values()];
   const fields = [...layout.fields.type, ...outcome, ...error].filter(
     ({ path, source }) => source !== 'standard' || cases.some(({ signals }) => signals.has(path)),

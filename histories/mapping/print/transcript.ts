@@ -102,12 +102,13 @@ export class Transcript {
   }
 
   private readKind(record: HistoryRecord): EventType | 'whole' | 'pending' | undefined {
-    const { get, outcomes } = this.decoder;
+    const { get, outcomeFields } = this.decoder;
     const { fields, where } = record;
     if (this.layout.shape === 'operations') {
       const hasTimes = this.layout.fields.start.length > 0;
       const end = get.end(fields) ?? get.duration(fields);
-      const isPending = hasTimes && (isBlank(end) || isNever(end)) && !outcomes.hasFailed(fields);
+      const isPending =
+        hasTimes && (isBlank(end) || isNever(end)) && !outcomeFields.hasFailed(fields);
       if (isPending) this.pendingEnds.add(end ?? null);
       return isPending ? 'pending' : 'whole';
     }
@@ -124,7 +125,7 @@ export class Transcript {
   }
 
   private readSignals({ fields }: HistoryRecord, op: string): OutcomeCase['signals'] {
-    const { outcome, error } = this.decoder.outcomes.listFields();
+    const { outcome, error } = this.decoder.outcomeFields.listFields();
     const scoped = (this.layout.scoped ?? []).filter(
       (field) =>
         field.op === op && translateValue(field, readPath(fields, field.segments)) !== undefined,

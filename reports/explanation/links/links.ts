@@ -8,7 +8,8 @@
 // needs, the story has that one, and leaves out those that were merely active near the violation.
 import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import type { FaultSpan } from '../../../core/faults/fault-spans.ts';
-import { type BugIdentity, identifyCause, isSameBug } from '../../../diagnosis/bugs/identity.ts';
+import type { BugIdentity } from '../../../core/verdict/bug.ts';
+import { identifyCause, isSameBug } from '../../../diagnosis/bugs/identity.ts';
 import {
   type FaultAct,
   type FaultExperiment,
@@ -18,7 +19,6 @@ import {
   listLinkedFaults,
 } from '../../../core/verdict/cause.ts';
 import { isObject } from '../../../core/json.ts';
-import { identifyFormerCause, includesFormer } from '../../../diagnosis/bugs/former-identity.ts';
 import type { Scene } from '../../../diagnosis/scene.ts';
 import { linkFaults, linkNearFaults, listLastRestarts } from './fault-links.ts';
 import {
@@ -142,11 +142,7 @@ function findFollowed(
 ): LinkedViolation | undefined {
   if (!isObject(facts?.followedBug)) return undefined;
   const followed = { identity: facts.followedBug as unknown as BugIdentity };
-  const cause = results.causes?.find(
-    (each) =>
-      isSameBug(followed, identifyCause(each)) ||
-      includesFormer(followed.identity, identifyFormerCause(each).identity),
-  );
+  const cause = results.causes?.find((each) => isSameBug(followed, identifyCause(each)));
   return cause && all.find((each) => isCauseOf(cause, each));
 }
 
@@ -204,7 +200,7 @@ function linkIncidents(
 
 /** Returns in how many runs the failure did not recur without each planned fault, if the run was shrunk. */
 export function countPassesWithout({ faultId }: FaultSpan, { facts, plan }: Scene): number {
-  // Older versions have no count. The restart of the recovery check is not a planned fault.
+  // The restart of the recovery check is not a planned fault.
   const passes = facts?.passesWithoutFault;
   return typeof passes === 'number' && faultId in (plan?.faults ?? []) ? passes : 0;
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Item, View } from './scene.ts';
 import { overlap, placeArrowLabels, placeNoteLabels } from './stage-geometry.ts';
@@ -37,8 +37,8 @@ const arrows = fc
     })),
   );
 
-it('message labels never overlap, and the first is always placed', () => {
-  fc.assert(
+it('message labels never overlap, and the first is always placed', async () => {
+  await fc.assert(
     fc.property(arrows, (all) => {
       const placed = placeArrowLabels(all, view, (text) => text.length * 7);
       expect(placed[0]?.item).toBe(all[0]);
@@ -49,8 +49,8 @@ it('message labels never overlap, and the first is always placed', () => {
   );
 });
 
-it('the labels of events never overlap, and leave none out', () => {
-  fc.assert(
+it('the labels of events never overlap, and leave none out', async () => {
+  await fc.assert(
     fc.property(arrows, (all) => {
       const placed = placeNoteLabels(all, view, (text) => text.length * 7);
       expect(placed.flatMap(({ notes }) => notes)).toHaveLength(all.length);

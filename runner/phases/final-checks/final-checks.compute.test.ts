@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../api/plan/simulate.ts';
+import { simulate } from '../../../api/evaluate/simulate.ts';
 import { type PlanChoices, planCommand, simulateChanged } from '../../../api/testing/plans.ts';
 import type { BalancerState } from '../../../bundled/protocols/balancer/state.ts';
 import type { QuorumState } from '../../../bundled/protocols/quorum/state.ts';

@@ -62,6 +62,7 @@ export async function demandUpdate(
     }),
     pause: pauseMs,
     retryMs,
+    isCheap: true,
     signal: earlyStop.signal,
   });
   longWait?.failedUpdateNs.clear();

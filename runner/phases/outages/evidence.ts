@@ -7,6 +7,7 @@ import type { ObservedOutage } from '../../findings/observation.ts';
 import { type Deadlock, findDeadlock, summarizeStacks } from '../../logs/stacks.ts';
 import type { RunContext } from '../../run-context.ts';
 import { type Gap, listIncarnationSpans } from '../../verdict/incarnation-spans.ts';
+import { isSimulatedProgram } from '../../../core/simulation/programs.ts';
 
 export interface OutageEvidence {
   /** Where the nodes are blocked, with a line for each stack. */
@@ -58,7 +59,9 @@ export async function listCurrentGaps({ cluster, recorder }: RunContext): Promis
 }
 
 async function dumpStacks(nodes: readonly Node[]): Promise<Dumps> {
-  const dumps = nodes.map(async (node) => [node.id, (await node.dumpStacks?.()) ?? []] as const);
+  const dumps = nodes.map(
+    async (node) => [node.id, isSimulatedProgram(node) ? await node.dumpStacks() : []] as const,
+  );
   return new Map(await Promise.all(dumps));
 }
 

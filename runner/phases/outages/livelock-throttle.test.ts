@@ -45,13 +45,13 @@ function waitForLoop({
   return time.run(async () => {
     const context = {
       test: {
-        plan: { world: 'sim', hasOpaqueNodes: true, electionMs: 2000 },
+        plan: { faults: [], world: 'sim', hasOpaqueNodes: true, electionMs: 2000 },
         system: { traits },
         world: { time },
         clock,
       },
       recorder,
-      cluster: { nodes: [], network },
+      cluster: { nodes: [], network, programs: { setExtraDelay: network.setExtraDelay } },
       observer: { restFor: () => undefined, look: () => Promise.resolve({ statuses: {} }) },
       start: { nemeses: new Map() },
       meter: { say: () => undefined },

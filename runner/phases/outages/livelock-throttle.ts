@@ -59,13 +59,12 @@ export class LivelockThrottle implements Disposable {
     this.#context = context;
     this.#spareEvents = Math.max(catchUp.minEvents, catchUp.eventsPerOperation * (ok + info));
     const { throttlesLivelock } = getRecoveryPolicy(context.test);
-    if (throttlesLivelock && context.cluster.network.setExtraDelay !== undefined)
-      this.#takeSample();
+    if (throttlesLivelock && context.cluster.programs !== undefined) this.#takeSample();
   }
 
   [Symbol.dispose](): void {
     this.#cancel?.();
-    this.#context.cluster.network.setExtraDelay?.(0);
+    this.#context.cluster.programs?.setExtraDelay(0);
   }
 
   #takeSample(): void {
@@ -74,7 +73,7 @@ export class LivelockThrottle implements Disposable {
     const slow = this.#slow;
     const isSlow = slow !== undefined && slow.samples < maxSlowSamples;
     const delayMs = Math.min(delay.maxMs, delay.elections * (test.plan.electionMs ?? 0));
-    cluster.network.setExtraDelay?.(isSlow ? delayMs : 0);
+    cluster.programs?.setExtraDelay(isSlow ? delayMs : 0);
     const before = { events: countEvents(this.#context), ok: recorder.counts.ok };
     this.#cancel = test.clock.after(sampleMs, () => {
       const events = countEvents(this.#context) - before.events;

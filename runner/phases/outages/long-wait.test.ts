@@ -14,9 +14,14 @@ function measureWait(eventsPerSecond: number, traits = {}, violatedMs = Infinity
   tick();
   return time.run(async () => {
     const context = {
-      test: { plan: { world: 'sim', hasOpaqueNodes: true }, system: { traits }, world, clock },
+      test: {
+        plan: { faults: [], world: 'sim', hasOpaqueNodes: true },
+        system: { traits },
+        world,
+        clock,
+      },
       recorder: createRecorder(noSink, clock, () => undefined),
-      cluster: { nodes: [], network: { setExtraDelay: () => undefined } },
+      cluster: { nodes: [], programs: { setExtraDelay: () => undefined } },
       observer: { restFor: () => undefined },
       meter: { say: () => undefined },
       earlyStop: new AbortController(),

@@ -77,7 +77,7 @@ export class RecoveryWait implements LongWait, Disposable {
   }
 
   async extend(hasRecovered?: () => Promise<boolean>): Promise<boolean> {
-    const { test, observer, meter, recorder, earlyStop } = this.#context;
+    const { test, meter, recorder, earlyStop } = this.#context;
     const { signal } = earlyStop;
     this.#throttle.isSuspended = false;
     if (this.#totalMs === 0 || signal.aborted) return false;
@@ -92,18 +92,28 @@ export class RecoveryWait implements LongWait, Disposable {
     if (isOver || this.#lacksRestart()) return false;
     meter.say(`waiting up to ${this.#totalMs / 1000} s for the cluster to recover`);
     this.#throttle.isSuspended = isTimeUp;
-    const looks = hasRecovered === undefined ? 1 : looksPerPause;
-    const intervalMs = this.#getPauseMs() / looks;
-    for (let left = looks; left > 0; left--) {
-      observer.restFor(intervalMs);
-      await test.clock.sleep(intervalMs, signal);
-      if (left > 1 && (await hasRecovered?.()) === true) break;
-    }
+    await this.#pause(hasRecovered);
     return !signal.aborted;
   }
 
   [Symbol.dispose](): void {
     this.#throttle[Symbol.dispose]();
+  }
+
+  /** A look takes time if requests hang, which must not lengthen the pause. */
+  async #pause(hasRecovered: (() => Promise<boolean>) | undefined): Promise<void> {
+    const { test, observer, recorder, earlyStop } = this.#context;
+    let leftMs = this.#getPauseMs();
+    const intervalMs = hasRecovered === undefined ? leftMs : leftMs / looksPerPause;
+    const endNs = recorder.nowNs() + leftMs * 1e6;
+    while (leftMs > 0 && !earlyStop.signal.aborted) {
+      const isLast = leftMs < 2 * intervalMs;
+      const restMs = isLast ? leftMs : intervalMs;
+      observer.restFor(restMs);
+      await test.clock.sleep(restMs, earlyStop.signal);
+      if (isLast || (await hasRecovered?.()) === true) return;
+      leftMs = (endNs - recorder.nowNs()) / 1e6;
+    }
   }
 
   async #restartFailedProcesses(): Promise<void> {

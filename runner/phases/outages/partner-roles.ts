@@ -29,7 +29,7 @@ function findPartnerRole({ test, cluster }: Context, quorum: Role): Role | undef
     if (other.name === quorum.name) return false;
     if (other.kind === 'replicas' && !quorum.dependsOn.includes(other.name)) return false;
     return quorum.nodes.some((one) =>
-      other.nodes.some((node) => cluster.network.haveCommunicated?.(one, node) ?? true),
+      other.nodes.some((node) => cluster.programs?.haveCommunicated(one, node) ?? true),
     );
   });
 }

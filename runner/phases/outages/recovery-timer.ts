@@ -1,4 +1,4 @@
-// Measures each recovery, and enforces a declared `recoveryTimeoutMs`.
+// Measures each recovery, and compares it with `recoveryTimeoutMs` or its default.
 //
 // The steps do not give up at a short limit. They wait as usual, so the final reads still happen,
 // and the user learns how long the recovery took. They only report the periods in which something
@@ -9,16 +9,16 @@ import { isFaultEvent } from '../../../core/history/event.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
 import type { ObservedOutage } from '../../findings/observation.ts';
 import type { RecoveryTimer, RunContext, Shortfall } from '../../run-context.ts';
-import { getRecoveryPolicy } from '../../recovery-policy.ts';
+import { type RecoveryPolicy, getRecoveryPolicy } from '../../recovery-policy.ts';
 import type { LongestRecovery } from '../../../core/verdict/waiver.ts';
 
 type Context = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
 
 export function createRecoveryTimer(context: Context): RecoveryTimer {
-  const { limitMs = Infinity } = getRecoveryPolicy(context.test);
+  const policy = getRecoveryPolicy(context.test);
   // The outage of a single node may be excused, and must not hide that the whole cluster was late.
-  const ofCluster = new MissingTime(context, limitMs);
-  const ofAnyScope = new MissingTime(context, limitMs);
+  const ofCluster = new MissingTime(context, policy);
+  const ofAnyScope = new MissingTime(context, policy);
   return {
     add(shortfall, fromNs, toNs) {
       ofAnyScope.add(shortfall, fromNs, toNs);
@@ -47,15 +47,15 @@ class MissingTime {
   /** Those that took too long. */
   readonly exceeded = new Map<number, ObservedOutage>();
   readonly #context: Context;
-  readonly #limitMs: number;
+  readonly #policy: RecoveryPolicy;
   #seenEvents = 0;
   #faultIndex = -1;
   #countedUntilNs = -Infinity;
   #totalNs = 0;
 
-  constructor(context: Context, limitMs: number) {
+  constructor(context: Context, policy: RecoveryPolicy) {
     this.#context = context;
-    this.#limitMs = limitMs;
+    this.#policy = policy;
   }
 
   add({ scope, what }: Shortfall, fromNs: number, toNs: number): void {
@@ -65,13 +65,15 @@ class MissingTime {
     this.#totalNs += toNs - Math.max(fromNs, this.#countedUntilNs);
     this.#countedUntilNs = toNs;
     this.recoveries.set(this.#faultIndex, { minMs: Math.ceil(this.#totalNs / 1e6), missing: what });
-    if (this.#totalNs <= this.#limitMs * 1e6) return;
+    const { limitMs, isDeclared } = this.#policy;
+    if (this.#totalNs <= limitMs * 1e6) return;
     const failedCall = cluster.nodes.map((node) => node.getStart?.()?.failedCall).find(Boolean);
     const isSimulated = getNodeKind(test.plan) !== 'real';
+    const limit = isDeclared ? `, but \`recoveryTimeoutMs\` allows ${limitMs / 1000} s` : '';
     this.exceeded.set(this.#faultIndex, {
-      seen: { kind: 'outage', form: 'late-recovery', scope, isSimulated, failedCall },
-      cause: signatures.lateRecovery,
-      summary: `the recovery took at least ${(this.#totalNs / 1e9).toFixed(1)} s, but \`recoveryTimeoutMs\` allows ${this.#limitMs / 1000} s (${what})`,
+      seen: { kind: 'outage', form: 'late-recovery', scope, isSimulated, isDeclared, failedCall },
+      cause: isDeclared ? signatures.lateRecovery : signatures.longOutage,
+      summary: `the recovery took at least ${(this.#totalNs / 1e9).toFixed(1)} s${limit} (${what})`,
     });
   }
 

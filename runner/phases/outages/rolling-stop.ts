@@ -36,6 +36,7 @@ import { getRecoveryPolicy } from '../../recovery-policy.ts';
 import type { OutageReport } from './report.ts';
 import { sampleStates } from '../../leader-reports/idle-states.ts';
 import { demandUpdate } from './demand-update.ts';
+import { isSimulatedProgram } from '../../../core/simulation/programs.ts';
 
 const pollIntervalMs = 200;
 /**
@@ -70,14 +71,15 @@ export async function readWithStoppedNodes(context: RunContext): Promise<OutageR
  * Without its leader, a cluster of three depends on both other replicas, so one stop is usually
  * enough. But damaged files may show only when their node restarts, or when it is elected.
  */
-export function chooseStops<Stoppable extends Pick<Node, 'id' | 'hasMetStorageFault'>>(
+export function chooseStops<Stoppable extends Pick<Node, 'id'>>(
   nodes: readonly Stoppable[],
   leaders: readonly NodeId[],
   seed: number,
 ): readonly Stoppable[] {
   const rng = rngOf(seed, 'stops');
   const isThorough =
-    rng.float() < thoroughFraction || nodes.some((node) => node.hasMetStorageFault === true);
+    rng.float() < thoroughFraction ||
+    nodes.some((node) => isSimulatedProgram(node) && node.hasMetStorageFault);
   const leading = nodes.filter(({ id }) => leaders.includes(id));
   if (isThorough || nodes.length === 0)
     return [...nodes.filter((node) => !leading.includes(node)), ...leading];

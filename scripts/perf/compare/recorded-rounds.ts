@@ -1,7 +1,7 @@
 // Prints how often `dtest compare` reports a difference in benchmarks that are resampled from
 // recorded rounds. Usage: node scripts/perf/compare/recorded-rounds.ts BENCHMARK_DIRECTORY...
 import { benchToSide, listSubjects } from '../../../benchmark/compare/bench-side.ts';
-import { readBench } from '../../../benchmark/compare/command/sources.ts';
+import { openBench } from '../../../benchmark/compare/command/sources.ts';
 import { computeMean, computeVariance } from '../../../benchmark/compare/intervals.ts';
 import { measureRecordedRate } from '../../../benchmark/compare/testing/scenarios.ts';
 import type { Bench } from '../../../core/run/bench.ts';
@@ -35,7 +35,7 @@ function removeDifference(rounds: LogRatios): LogRatios {
   return rounds.map((cells) => cells.map((value, cell) => scale * (value - meanOf(cell))));
 }
 
-const saved = await Promise.all(process.argv.slice(2).map(readBench));
+const saved = await Promise.all(process.argv.slice(2).map(openBench));
 const byBench = saved.map(({ bench }) => listLogRatios(bench));
 // The benchmarks repeat one command, so the rounds of each pair of systems are concatenated.
 const noise = (byBench[0] ?? []).flatMap((_, pair) =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { healthyDisk } from '../../../core/cluster/cluster.ts';
 import { defaultEnvironment, randomEnvironment } from '../../../worlds/simulator/environment.ts';
@@ -295,7 +295,7 @@ describe('a connection between simulated nodes', () => {
 
   it('delivers everything once and in order, on a network that does not', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(), async (seed) => {
+      fc.property(fc.nat(), async (seed) => {
         const network = {
           ...randomEnvironment(seed).network,
           loss: 0.2,

@@ -1,6 +1,6 @@
 // Each probe runs in real Node.js and in a simulated node, and must give the same result.
 import type { Stats } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../../core/json.ts';
 import { expectSame, runNatively, runSimulated } from './testing/cluster.ts';
@@ -120,7 +120,7 @@ describe('the files of a simulated node', () => {
     ['synchronous calls', syncProbe],
   ])('behave like real ones with %s', async (_, run) => {
     await fc.assert(
-      fc.asyncProperty(fc.array(call, { minLength: 5, maxLength: 20 }), async (given) => {
+      fc.property(fc.array(call, { minLength: 5, maxLength: 20 }), async (given) => {
         const calls = given as Call[];
         expect(await runSimulated(run, calls)).toEqual(await runNatively(run, calls));
       }),

@@ -1,6 +1,6 @@
 // Each probe runs in real Node.js and in a simulated node, and must give the same result.
 import { execa } from 'execa';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { expectSame, runNatively, runSimulated } from './testing/cluster.ts';
 import type { Probe } from './testing/probe.ts';
@@ -43,7 +43,7 @@ describe('the event loop of a simulated node', () => {
         schedule(tasks, '');
       });
     await fc.assert(
-      fc.asyncProperty(fc.array(task, { minLength: 2, maxLength: 6 }), async (tasks) => {
+      fc.property(fc.array(task, { minLength: 2, maxLength: 6 }), async (tasks) => {
         expect(await runSimulated(probe, tasks)).toEqual(await runNatively(probe, tasks));
       }),
       { numRuns: 40 },

@@ -1,6 +1,6 @@
 /* Decides the outcome of an operation from its HTTP or gRPC response. `ok` and `fail` need certainty. */
 import type { Op, Outcome } from '../../../core/history/event.ts';
-import type { Json } from '../../../core/json.ts';
+import { type Json, isObject } from '../../../core/json.ts';
 import type { IndeterminateReason } from '../../../core/history/reason.ts';
 import {
   type ResponseRules,
@@ -26,7 +26,7 @@ import {
   rejectedOutcome,
   formatError,
 } from '../outcomes.ts';
-import { getKey, isRangeOperation } from './client-call.ts';
+import { getKey, isLookup } from './client-call.ts';
 
 /** What a status means according to the specification of its protocol. */
 export type StatusMeaning =
@@ -51,20 +51,14 @@ export interface Classification {
   readonly isNil?: boolean;
   /** Set if the protocol has no status for success, and the text is not a usual acknowledgment. */
   readonly isUnacknowledged?: boolean;
+  /** Set if an error can look like a success, so that a text which is no value may be an error message. */
+  readonly lacksStatus?: boolean;
   /** Describes the exchange at the start of an error message. */
   readonly summarize: () => string;
 }
 
-/** Operations that find nothing if the key has no value. */
-const lookups: ReadonlySet<string> = new Set(['read', 'dequeue']);
-/** Built-in operations whose result is JSON. Those of a custom workload may have none. */
-const queries: ReadonlySet<string> = new Set([
-  ...lookups,
-  'add-and-get',
-  'acquire',
-  'watch',
-  'delete-watched',
-]);
+/** The other built-in operations whose result is JSON, besides lookups. Those of a custom workload may have none. */
+const queries: ReadonlySet<string> = new Set(['add-and-get', 'acquire', 'watch', 'delete-watched']);
 
 /**
  * Classifies a response as ok, failed or indeterminate, first by the rules in the user's system
@@ -72,10 +66,13 @@ const queries: ReadonlySet<string> = new Set([
  */
 export function classifyResponse(exchange: Classification): Outcome {
   const outcome = decideOutcome(exchange);
+  const { op } = exchange.op;
   const isUnclearRead =
-    exchange.op.op === 'read' && outcome.phase === 'fail' && outcome.reason === 'unclear';
+    (op === 'read' || op === 'dequeue') && outcome.phase !== 'ok' && outcome.reason === 'unclear';
   const unparsedResult = isUnclearRead ? findUnparsedResult(exchange) : undefined;
-  return unparsedResult === undefined ? outcome : { ...outcome, unparsedResult };
+  if (unparsedResult === undefined) return outcome;
+  const isUnparsed = unparsedResult !== '' && exchange.lacksStatus !== true;
+  return { ...outcome, unparsedResult, ...(isUnparsed && { isUnparsed }) };
 }
 
 /** Returns what a read has found if that may be a text that a run wrote in place of a number. */
@@ -132,7 +129,7 @@ function askForRule(exchange: Classification, advice: string): Outcome {
   const { op, response, summarize } = exchange;
   // A follower's refusal is certainly neither a success nor a missing key, so a run can do without.
   const isFollower = isNotLeaderText(response.text);
-  if (isFollower && lookups.has(op.op)) return reportNotLeader(exchange);
+  if (isFollower && isLookup(op)) return reportNotLeader(exchange);
   const outcome = indeterminateOutcome(op, 'unclear', `${summarize()}; ${advice}`);
   return isFollower ? outcome : Object.assign(outcome, { needsCondition: true });
 }
@@ -149,7 +146,7 @@ export function findRule<Name extends keyof ResponseRules>(
 ): { readonly name: Name; readonly isForClient: boolean } | undefined {
   for (const conditions of [request.conditions, client]) {
     const isForClient = conditions === client;
-    const canBeAbsent = isKeyLost !== true && (!isForClient || lookups.has(op.op));
+    const canBeAbsent = isKeyLost !== true && (!isForClient || isLookup(op));
     const matched = names.find((name) => {
       const condition = conditions[name];
       if (condition === undefined || (name === 'absent' && !canBeAbsent)) return false;
@@ -188,8 +185,9 @@ function applyRules(exchange: Classification): Outcome | null {
 
 function applyDefaults(exchange: Classification): Outcome {
   const { op, client, response, meaning, summarize } = exchange;
-  if (meaning.kind === 'not-found' && op.op === 'read') return classifyMissingKey(exchange);
-  if (exchange.isNil === true && lookups.has(op.op)) return classifyMissingKey(exchange);
+  if (meaning.kind === 'not-found' && isLookup(op) && op.op !== 'dequeue')
+    return classifyMissingKey(exchange);
+  if (exchange.isNil === true && isLookup(op)) return classifyMissingKey(exchange);
   if (client.notDone?.includes(response.status) === true)
     return failOutcome('refused', summarize());
   if (meaning.kind === 'success') return classifySuccess(exchange);
@@ -274,7 +272,6 @@ function classifySuccess(exchange: Classification): Outcome {
 /** Says which condition to add if the body casts doubt on a success status. */
 function findContradiction(exchange: Classification, value: Json): string | null {
   const { op, request, response, json } = exchange;
-  const isLookup = lookups.has(op.op);
   if (request.pattern !== undefined) return null;
   // A custom operation may return `false` as its result.
   if (hasResult(op) && typeof json === 'boolean') return null;
@@ -284,12 +281,16 @@ function findContradiction(exchange: Classification, value: Json): string | null
     declaredPaths: places.flatMap(({ path, condition = path }) =>
       [path, condition].map((each) => substituteKey(each.join('.'), getKey(op))),
     ),
-    kind: isLookup ? 'read' : isConditional(op) && places.length === 0 ? 'conditional' : 'other',
+    kind: isLookup(op)
+      ? 'read'
+      : isConditional(op) && places.length === 0
+        ? 'conditional'
+        : 'other',
   });
   if (signal !== null) {
-    if (isLookup && signal.suggestsAbsence && value === null) return null;
+    if (isLookup(op) && signal.suggestsAbsence && value === null) return null;
     const pattern = `{ body: ${signal.pattern.length > 100 ? '…' : signal.pattern} }`;
-    return isLookup
+    return isLookup(op)
       ? `the body reports a failure; add \`absent: ${pattern}\` if it means that there is no value, or an \`ok\` condition if it is a success`
       : `the body reports a failure; add \`fail: ${pattern}\` if it means that the operation never takes effect, or an \`ok\` condition if it is a success`;
   }
@@ -297,7 +298,7 @@ function findContradiction(exchange: Classification, value: Json): string | null
     (inner, field) => `{ ${JSON.stringify(field)}: ${inner} }`,
     JSON.stringify(value),
   );
-  if (isLookup && value === '') {
+  if (isLookup(op) && value === '') {
     return `the value is an empty string; add \`absent: { body: ${atValue} }\` if it means that there is no value`;
   }
   const isStated = request.answers.length > 0 || json === 0;
@@ -311,7 +312,10 @@ function findContradiction(exchange: Classification, value: Json): string | null
 /** Throws if the body lacks a value that the operation needs. */
 function readValue({ op, request, response, json }: Classification): Json {
   const text = response.text.trim();
-  const isScan = op.op === 'scan' && isRangeOperation(op);
+  const isScan = op.op === 'scan' && isLookup(op);
+  // Protobuf's JSON and many Go services leave out an empty list. Any other field might be an error.
+  const isEmptyObject = isObject(json) && Object.keys(json).length === 0;
+  if (isScan && (response.status === 204 || isEmptyObject)) return [];
   if (request.pattern !== undefined) {
     const match = request.pattern.exec(text);
     if (match === null) throw new Error(`expected text that matches ${String(request.pattern)}`);
@@ -322,15 +326,21 @@ function readValue({ op, request, response, json }: Classification): Json {
     if (text === '') return null;
     // Identifiers such as UUIDs are often sent as plain text.
     if (json === undefined && op.op === 'generate' && /^(?=.*\d)[\w.:-]+$/.test(text)) return text;
-    if (json === undefined && op.op !== 'generate' && !queries.has(op.op) && !isScan) return null;
+    if (json === undefined && op.op !== 'generate' && !queries.has(op.op) && !isLookup(op))
+      return null;
   }
   try {
     const [first = null, second = null] = extractValues(json, request, getKey(op));
     return isScan && request.answers.length > 1 ? pairUp(first, second) : first;
   } catch (error) {
-    const condition = lookups.has(op.op) && !isNotLeaderText(text) ? 'an `absent`' : 'a `fail`';
+    const condition = isLookup(op) && !isNotLeaderText(text) ? 'an `absent`' : 'a `fail`';
+    const optional = request.answers.map(({ path }) => `${path.join('.')}?`).join(', ');
+    const ifOmitted =
+      isScan && optional !== ''
+        ? ` write \`-> ${optional}\` if the service omits an empty list,`
+        : '';
     throw new Error(
-      `${formatError(error)}; check the request's \`->\`, or add ${condition} condition`,
+      `${formatError(error)}; check the request's \`->\`,${ifOmitted} or add ${condition} condition`,
     );
   }
 }

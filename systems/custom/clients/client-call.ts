@@ -43,6 +43,12 @@ export function isRangeOperation({ op, value }: Op): boolean {
   return hasBounds && (op === 'scan' || op === 'delete-range');
 }
 
+/** Whether an operation finds nothing if there is no value: in its key, its queue or its range. */
+export function isLookup(operation: Op): boolean {
+  const { op } = operation;
+  return op === 'read' || op === 'dequeue' || (op === 'scan' && isRangeOperation(operation));
+}
+
 /** Converts an operation to the name and arguments that a user-defined client receives. */
 export function toClientCall(operation: Op): ClientCall {
   const { op, value } = operation;

@@ -8,7 +8,7 @@ import type { Transport } from '../transport.ts';
 export interface ClientOptions extends Pick<ConnectOptions, 'timeoutMs' | 'onTimeout'> {
   /** Default: none. */
   readonly settings?: Settings;
-  readonly clock: Pick<Clock, 'after'>;
+  readonly clock: Clock;
   readonly node: Peer;
   /** Default: no TLS, and no redirect leads to a known node. */
   readonly transport?: Transport;

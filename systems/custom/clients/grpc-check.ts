@@ -1,5 +1,6 @@
 import { assertKnown } from '../../../core/options/nearest.ts';
 import { type GrpcService, type Message, findMethod } from './grpc-service.ts';
+import { findFieldType } from './grpc-messages.ts';
 import type { GrpcClient } from './grpc.ts';
 import { type ParsedRequest, renderRequest } from './http-requests.ts';
 import { formatError } from '../outcomes.ts';
@@ -17,6 +18,11 @@ export function checkCalls({ calls, options }: GrpcClient, service: GrpcService)
       assertKnown([name], methods, `for ${operation} a method of ${options.service}`);
       continue;
     }
+    if (method.requestStream) {
+      throw new Error(
+        `expected for ${operation} a method with one request, but ${name} takes a stream; call it from a client of functions or a \`program\``,
+      );
+    }
     const request = method.requestType.type;
     checkFields(buildSampleRequest(operation, call), request, {
       service,
@@ -24,7 +30,9 @@ export function checkCalls({ calls, options }: GrpcClient, service: GrpcService)
     });
     for (const { path, condition = [] } of call.answers) {
       for (const place of [path, condition]) {
-        const answer = place.reduceRight<unknown>((inner, field) => ({ [field]: inner }), null);
+        // Each field of a stream is a list.
+        const fields = place.filter((field) => !method.responseStream || field !== '*');
+        const answer = fields.reduceRight<unknown>((inner, field) => ({ [field]: inner }), null);
         checkFields(answer, method.responseType.type, {
           service,
           what: `in the answer to ${operation} fields of`,
@@ -63,18 +71,9 @@ function checkFields(value: unknown, message: Message, context: CheckContext): v
     const field = message.field.find((each) => each.name === name);
     // The keys of repeated fields and maps are not field names.
     if (field?.type !== 'TYPE_MESSAGE' || field.label === 'LABEL_REPEATED') continue;
-    const type = findMessage(field.typeName, service);
+    // Well-known types have special JSON representations.
+    if (field.typeName.includes('google.protobuf.')) continue;
+    const type = findFieldType(service, message, field);
     if (type !== undefined) checkFields(inner, type, context);
   }
-}
-
-/**
- * Resolves a type name, which may omit the enclosing packages. Returns undefined if it is
- * ambiguous.
- */
-function findMessage(name: string, { described }: GrpcService): Message | undefined {
-  // Well-known types have special JSON representations.
-  if (name.includes('google.protobuf.')) return undefined;
-  const found = Object.entries(described).filter(([full]) => `.${full}`.endsWith(`.${name}`));
-  return found.length === 1 ? found[0]?.[1].type : undefined;
 }

@@ -248,6 +248,7 @@ describe('validation against the proto file before the run', () => {
     [{ read: 'Get {"kee": "{key}"}' }, {}, /request of read fields of Key .*"key"\?/],
     [{ read: 'Get {"key": "{key}"} -> values?' }, {}, /answer to read fields of Found .*"value"\?/],
     [{ read: 'Describe {"entry": {"ky": "{key}"}}' }, {}, /fields of Entry .*"key"\?/],
+    [{ read: 'Load {}' }, { service: 'kv.v1.Ranges' }, /Load takes a stream/],
     [{ read: 'Get {"key": {key}' }, {}, /request of read as JSON/],
   ])('%j %j', (changed, options, message) => {
     expect(whyUnavailable(changed, options)).toMatch(message);

@@ -1,5 +1,4 @@
 import type { Op, Outcome } from '../../../core/history/event.ts';
-import { encodeInteger } from '../../../core/exact-json.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
 import type { Client } from '../../../core/system/system.ts';
 import { discoverInHeaders } from '../../../core/secrets/discover.ts';
@@ -8,8 +7,11 @@ import type { ClientOptions } from './client-options.ts';
 import type { ServiceResponse } from './response-rules.ts';
 import { createOperationDeadline } from '../deadline.ts';
 import { checkCalls } from './grpc-check.ts';
+import { decodeMessage, encodeMessage, mergeStream } from './grpc-messages.ts';
+import { ResponseTooLarge, maxResponseBytes } from '../response-limit.ts';
 import {
   type CallError,
+  type MethodDescriptor,
   type CallResult,
   type GrpcChannel,
   type OutgoingCall,
@@ -104,7 +106,7 @@ function connect(client: LoadedClient, options: ClientOptions): Client {
         },
         signal,
       );
-      const reply = 'answer' in result ? decodeAnswer(result.answer) : result;
+      const reply = 'answer' in result ? decodeAnswer(service, call, result.answer) : result;
       if (reply instanceof Error) {
         close();
         const outcome = indeterminateOutcome(
@@ -132,12 +134,13 @@ async function query(
   const [method, body] = splitCall(request);
   if (findMethod(service, method) === undefined)
     throw new Error(`expected a method of ${name}, got ${method}`);
-  const message = encodeRequest(service, parseRequest(`POST /${method}`), body);
+  const call = parseRequest(`POST /${method}`);
+  const message = encodeRequest(service, call, body);
   const channel = await openChannel(service, options, options.signal);
   if (typeof channel === 'string') throw new Error(channel);
   const result = await channel.call({ method, message, metadata }, options.signal);
   channel.close();
-  const reply = 'answer' in result ? decodeAnswer(result.answer) : result;
+  const reply = 'answer' in result ? decodeAnswer(service, call, result.answer) : result;
   if (reply instanceof Error) throw new Error(explainConnectionError(reply));
   if (reply.status !== 'OK') throw new Error(`${reply.status} ${reply.text}`);
   return JSON.stringify(reply.body);
@@ -160,7 +163,10 @@ async function openChannel(
   if (problem !== null) return problem;
   const stub = createStub(service, node, tls);
   return {
-    call: (...call) => sendCall(service, stub, ...call),
+    call(call, callSignal) {
+      const send = getMethod(service, call.method).responseStream ? collectStream : sendCall;
+      return send(service, stub, call, callSignal);
+    },
     isUsable: () => true,
     close: () => stub.close(),
   };
@@ -171,6 +177,7 @@ const channelOptions = {
   'grpc.use_local_subchannel_pool': 1,
   // The library obeys `https_proxy`, but a company's proxy cannot reach the nodes.
   'grpc.enable_http_proxy': 0,
+  'grpc.max_receive_message_length': maxResponseBytes,
 };
 
 function createStub({ Client, libraries }: GrpcService, node: Peer, tls: Tls | undefined): Stub {
@@ -195,35 +202,74 @@ function classifyReply(
   { options }: LoadedClient,
   op: Op,
   call: ParsedRequest,
-  response: ServiceResponse<string>,
+  { json, ...response }: Answer,
 ): Outcome {
-  const { status, body, text } = response;
+  const { status, text } = response;
   return classifyResponse({
     op,
     request: call,
     client: options,
     response,
-    json: status === 'OK' ? body : undefined,
+    json,
     meaning: interpretGrpcStatus(status),
     summarize: () => `${call.path.slice(1)}: ${status} ${excerpt(text)}`,
   });
 }
 
-/** Fields of type `bytes` take the UTF-8 of a string. A large integer stays a string, which the library accepts. */
-function encodeRequest(service: GrpcService, call: ParsedRequest, body: string): unknown {
-  const fields = findMethod(service, call.path.slice(1))?.requestType.type.field ?? [];
-  const message = { ...(call.codec.parse(body) as Readonly<Record<string, unknown>>) };
-  for (const { name, type } of fields) {
-    const value = message[name];
-    if (type === 'TYPE_BYTES' && typeof value === 'string') message[name] = Buffer.from(value);
-  }
-  return message;
+/** The calls of a client have been checked against the proto file. */
+function getMethod(service: GrpcService, name: string): MethodDescriptor {
+  return findMethod(service, name) as MethodDescriptor;
 }
 
-function decodeAnswer(answer: unknown): ServiceResponse<string> {
-  const body = decodeMessage(answer) as JsonObject;
-  return { status: 'OK', body, text: JSON.stringify(body), headers: {} };
+function encodeRequest(service: GrpcService, call: ParsedRequest, body: string): unknown {
+  const { requestType } = getMethod(service, call.path.slice(1));
+  return encodeMessage(service, requestType.type, call.codec.parse(body) ?? {});
 }
+
+/** A response, with the JSON in which `->` finds the result if its status is `OK`. */
+type Answer = ServiceResponse<string> & { readonly json?: Json };
+
+/** Without `->`, the result of a stream is the list of its messages. */
+function decodeAnswer(service: GrpcService, call: ParsedRequest, answer: unknown): Answer {
+  const { responseStream, responseType } = getMethod(service, call.path.slice(1));
+  const decoded = decodeMessage(answer);
+  const body = responseStream
+    ? mergeStream(responseType.type, decoded as readonly JsonObject[])
+    : (decoded as JsonObject);
+  const json = call.answers.length === 0 ? decoded : body;
+  return { status: 'OK', body, json, text: JSON.stringify(json), headers: {} };
+}
+
+/** The messages of a stream count only if it ends with the status `OK`. */
+function collectStream(
+  service: GrpcService,
+  stub: Stub,
+  { method, message, metadata }: OutgoingCall,
+  signal: AbortSignal,
+): Promise<CallResult> {
+  const { responseSerialize } = getMethod(service, method);
+  return new Promise((resolve) => {
+    const messages: unknown[] = [];
+    let receivedBytes = 0;
+    const pending = stub[method]?.(message, createMetadata(service, metadata));
+    const cancel = (reason: Error): void => {
+      resolve(reason);
+      pending?.cancel();
+    };
+    pending?.on('data', (each) => {
+      messages.push(each);
+      receivedBytes += responseSerialize(each).length + minMessageBytes;
+      if (receivedBytes > maxResponseBytes) cancel(new ResponseTooLarge());
+    });
+    // The library reports any other status before the end of the stream.
+    pending?.on('error', (error) => resolve(decodeError(error)));
+    pending?.on('end', () => resolve({ answer: messages }));
+    signal.addEventListener('abort', () => cancel(signal.reason as Error), { once: true });
+  });
+}
+
+/** An empty message still has a flag and a length. */
+const minMessageBytes = 5;
 
 function sendCall(
   service: GrpcService,
@@ -266,25 +312,4 @@ function decodeError(error: CallError): ServiceResponse<string> | Error {
   if (trailers.length === 0 && libraryStatuses.includes(status)) return error;
   const headers = Object.fromEntries(trailers.map(([name, value]) => [name, String(value)]));
   return { status, body: {}, text: error.details ?? error.message, headers };
-}
-
-/** Converts bytes to strings and 64-bit integers to exact values. */
-function decodeMessage(value: unknown): Json {
-  if (typeof value !== 'object' || value === null) return (value ?? null) as Json;
-  if (Buffer.isBuffer(value)) return value.toString();
-  if (Array.isArray(value)) return value.map(decodeMessage);
-  if (isLong(value)) return encodeInteger(BigInt(value.toString()));
-  return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => [name, decodeMessage(field)]),
-  );
-}
-
-/** How protobufjs represents a 64-bit integer. */
-interface Long {
-  readonly __isLong__: true;
-  toString(): string;
-}
-
-function isLong(value: object): value is Long {
-  return '__isLong__' in value;
 }

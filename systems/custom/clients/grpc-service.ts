@@ -10,12 +10,18 @@ export type Stub = Readonly<Record<string, Method | undefined>> & { close(): voi
 type Method = (
   request: unknown,
   metadata: unknown,
-  callback: (error: CallError | null, answer: unknown) => void,
-) => {
+  /** A method that returns a stream takes none. */
+  callback?: (error: CallError | null, answer: unknown) => void,
+) => PendingCall;
+
+export interface PendingCall {
   cancel(): void;
   /** Follows the callback, with the status as it was before the library interpreted it. */
   on(event: 'status', listener: (status: { readonly code: number }) => void): void;
-};
+  on(event: 'data', listener: (message: unknown) => void): void;
+  on(event: 'error', listener: (error: CallError) => void): void;
+  on(event: 'end', listener: () => void): void;
+}
 
 export interface CallError extends Error {
   readonly code: number;
@@ -36,7 +42,7 @@ export interface OutgoingCall {
   readonly metadata: Readonly<Record<string, string>>;
 }
 
-/** A decoded message, a status other than `OK`, or an error if the server sent neither. */
+/** A decoded message or the list of a stream, a status other than `OK`, or an error if the server sent neither. */
 export type CallResult = { readonly answer: unknown } | ServiceResponse<string> | Error;
 
 /** A connection to one node. */
@@ -48,6 +54,9 @@ export interface GrpcChannel {
 
 export interface MethodDescriptor {
   readonly path: string;
+  readonly requestStream: boolean;
+  readonly responseStream: boolean;
+  readonly responseSerialize: (message: unknown) => Buffer;
   readonly requestSerialize: (message: unknown) => Buffer;
   readonly responseDeserialize: (bytes: Buffer) => unknown;
   /** An alternative name of the method: `get` for `Get`. */
@@ -60,6 +69,9 @@ export interface MethodDescriptor {
 export interface Message {
   readonly name: string;
   readonly field: readonly Field[];
+  readonly nestedType: readonly Message[];
+  /** A map is a repeated message with the fields `key` and `value`. */
+  readonly options?: { readonly mapEntry?: boolean } | null;
   /** The `oneof` groups. A decoded response also names the field that is set in each. */
   readonly oneofDecl: readonly { readonly name: string }[];
 }
@@ -75,9 +87,12 @@ export interface Field {
 export interface GrpcService {
   readonly libraries: Libraries;
   readonly Client: StubConstructor;
-  /** Services, and messages with their `type`, by their full names. */
-  readonly described: Readonly<Record<string, { readonly type?: Message }>>;
+  /** By their full names. */
+  readonly messages: ReadonlyMap<string, Message>;
 }
+
+/** Services, enums and messages, by their full names. */
+type PackageDefinition = Readonly<Record<string, { readonly type?: Partial<Message> }>>;
 
 /** Fields that were not sent have their defaults, unless they are optional. 64-bit integers stay `Long`s. */
 const asJson = { keepCase: true, enums: String, defaults: true, oneofs: true };
@@ -92,9 +107,9 @@ export function loadService({ proto, service }: GrpcOptions, directory: string):
   // As is usual with protoc, imports are resolved against the file's directory and the project
   // directory.
   const includeDirs = [dirname(path), directory];
-  let described: GrpcService['described'];
+  let described: PackageDefinition;
   try {
-    described = loader.loadSync(path, { ...asJson, includeDirs }) as GrpcService['described'];
+    described = loader.loadSync(path, { ...asJson, includeDirs }) as PackageDefinition;
   } catch (error) {
     throw new Error(`expected a proto file at ${path}, but: ${formatError(error)}`, {
       cause: error,
@@ -108,7 +123,15 @@ export function loadService({ proto, service }: GrpcOptions, directory: string):
       (inside, name) => (inside as Readonly<Record<string, unknown>>)[name],
       grpc.loadPackageDefinition(described),
     ) as StubConstructor;
-  return { libraries, Client, described };
+  const messages = Object.entries(described).flatMap(([name, { type }]) =>
+    type?.field === undefined ? [] : listMessages(name, type as Message),
+  );
+  return { libraries, Client, messages: new Map(messages) };
+}
+
+function listMessages(name: string, message: Message): readonly (readonly [string, Message])[] {
+  const nested = message.nestedType.flatMap((each) => listMessages(`${name}.${each.name}`, each));
+  return [[name, message], ...nested];
 }
 
 export function findMethod({ Client }: GrpcService, name: string): MethodDescriptor | undefined {

@@ -23,7 +23,7 @@ const ops: Readonly<Record<string, Op>> = {
 async function outcomeOf(
   op: string,
   request: HttpRequest,
-  { port = server.port, clock = systemClock }: { port?: number; clock?: Pick<Clock, 'after'> } = {},
+  { port = server.port, clock = systemClock }: { port?: number; clock?: Clock } = {},
   options: HttpOptions = {},
 ): Promise<Outcome> {
   const client = http({ [op === 'add-and-get' ? 'increment' : op]: request }, options);

@@ -2,6 +2,7 @@ import { Agent, request } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import type { Address } from '../../../core/cluster/cluster.ts';
+import { ResponseTooLarge, maxResponseBytes } from '../response-limit.ts';
 import type { Transport } from '../transport.ts';
 import { VirtualAgent } from '../simulated/http1.ts';
 import type { Reply } from './http-reply.ts';
@@ -69,7 +70,12 @@ export function sendRequest(
         !/chunked$/i.test(answered['transfer-encoding'] ?? '');
       let text = '';
       response.setEncoding('utf8');
-      response.on('data', (part: string) => (text += part));
+      response.on('data', (part: string) => {
+        text += part;
+        if (text.length <= maxResponseBytes) return;
+        fail(new ResponseTooLarge());
+        response.destroy();
+      });
       response.on('end', () => {
         resolve({ kind: 'answer', status, headers: answered, text, isCloseDelimited });
       });

@@ -11,7 +11,11 @@ import { type OddServer, oddServer } from '../testing/odd-server.ts';
 const [first, second, outsider] = await Promise.all([oddServer(), oddServer(), oddServer()]);
 afterAll(() => Promise.all([first, second, outsider].map((each) => each[Symbol.asyncDispose]())));
 
-const inputs: Readonly<Record<string, Json>> = { write: 7, cas: [1, 2] };
+const inputs: Readonly<Record<string, Json>> = {
+  write: 7,
+  cas: [1, 2],
+  scan: { from: 'a', to: 'b' },
+};
 
 /** Sends the operations to n1, in a cluster whose other node is n2. */
 async function invokeAll(client: ReturnType<typeof http>, ops: readonly Op[]): Promise<Outcome[]> {
@@ -57,6 +61,13 @@ describe('without conditions', () => {
     ['cas', '200 false', 'fail mismatch'],
     ['cas', '200 {"swapped":true,"cached":false} -> swapped', 'ok [1,2]'],
     ['cas', '409 {"code":6,"message":"exists"}', 'fail mismatch'],
+    ['scan', '404 -> rows', 'ok null'],
+    ['scan', '204 -> rows', 'ok []'],
+    ['scan', '200 {} -> rows.*.id, rows.*.data', 'ok []'],
+    ['scan', '200 {"revision":3} -> rows?', 'ok null'],
+    ['scan', '200 {"hint":"later"} -> rows', 'info unclear'],
+    ['scan', '200 {"error":"overload"} -> rows?', 'info unclear'],
+    ['scan', '404 Cannot GET /scan -> rows', 'info unclear'],
     ['read', '404 {"error":"key not found"}', 'ok null'],
     ['read', '200 {"error":"key not found"} -> value?', 'ok null'],
     ['read', '200 {"value":0,"ok":false} -> value if ok', 'ok null'],

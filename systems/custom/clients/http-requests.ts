@@ -74,21 +74,27 @@ export function http(requests: HttpRequests, options: HttpOptions = {}): HttpCli
   return { kind: 'http', requests: parsed, operationHeaders, options };
 }
 
+const textMediaType = /text\/plain|form-urlencoded/i;
+
 function isTextBody(headers: HttpHeaders = {}): boolean {
   if (typeof headers === 'function') return false;
   return Object.entries(headers).some(
-    ([name, value]) => /^content-type$/i.test(name) && /text\/plain|form-urlencoded/i.test(value),
+    ([name, value]) => name.toLowerCase() === 'content-type' && textMediaType.test(value),
   );
 }
+
+/** `{value}` is the whole body, or a whole field of a form, as in `v={value}&ttl=5`. */
+const bareValue = /^(?:.*=)?\{value\}(?:&.*)?$/;
+/** The start of a JSON array or object. A brace before a letter starts a placeholder instead. */
+const jsonStart = /^(?:\[|\{\s*["\]}])/;
 
 /** A service stores a value from a text or form body as a string. */
 function parseTextRequest(text: string): ParsedRequest {
   const request = parseRequest(text);
-  const isText = /^(?:.*=)?\{value\}(?:&.*)?$/.test(request.body ?? '');
-  const isPlain =
-    !/^[[{]\s*["\]}]|^\[/.test(request.body ?? '') && request.body?.includes('{key}') === true;
-  if (isPlain) return { ...request, sendsStrings: true, isPlainBody: true };
-  return isText ? { ...request, sendsStrings: true } : request;
+  const { body = '' } = request;
+  const isPlainBody = body.includes('{key}') && !jsonStart.test(body);
+  if (isPlainBody) return { ...request, sendsStrings: true, isPlainBody };
+  return bareValue.test(body) ? { ...request, sendsStrings: true } : request;
 }
 
 function validateHttpStatus(status: unknown, where: string): void {
@@ -171,20 +177,25 @@ export const placeholderNames: ReadonlySet<string> = new Set([
   'numericKey',
 ]);
 
+const methodPathAndRest = /^(GET|PUT|POST|PATCH|DELETE)\s+(\/\S*)\s*(.*)$/s;
+const bodyAndAnswer = /^(.*?)(?:\s*->\s*(\S.*))?$/s;
+const writtenValue = /\{(?:value|to)\}/;
+const jsonString = /"(?:[^"\\]|\\.)*"/g;
+const jsonStringOrRest = /"(?:[^"\\]|\\.)*"|[^"]+/g;
+
 export function parseRequest(text: string): ParsedRequest {
-  const [, method = '', path = '', rest = ''] =
-    /^(GET|PUT|POST|PATCH|DELETE)\s+(\/\S*)\s*(.*)$/s.exec(text) ?? [];
+  const [, method = '', path = '', rest = ''] = methodPathAndRest.exec(text) ?? [];
   if (method === '') {
     throw new Error(`expected a request such as "GET /kv/{key} -> value", got "${text}"`);
   }
-  const [, body = '', answer = ''] = /^(.*?)(?:\s*->\s*(\S.*))?$/s.exec(rest) ?? [];
+  const [, body = '', answer = ''] = bodyAndAnswer.exec(rest) ?? [];
   validatePlaceholders(answer.startsWith('/') ? `${path} ${body}` : text);
   return {
     ...parseAnswer(answer),
     method,
     path,
     body: body === '' ? undefined : body,
-    sendsStrings: /\{(?:value|to)\}/.test([path, ...(body.match(quoted) ?? [])].join(' ')),
+    sendsStrings: [path, ...(body.match(jsonString) ?? [])].some((part) => writtenValue.test(part)),
   };
 }
 
@@ -240,16 +251,13 @@ export function renderRequest(
     body:
       isPlainBody === true
         ? body?.replaceAll(placeholder, (_, word: string) => textOf(word))
-        : body?.replaceAll(parts, inJson),
+        : body?.replaceAll(jsonStringOrRest, inJson),
   };
 }
 
 function toNumericKey(key: Json | undefined): Json {
   return isLargeInteger(key) ? (toRawNumber(key) as Json) : Number(key);
 }
-
-const quoted = /"(?:[^"\\]|\\.)*"/g;
-const parts = /"(?:[^"\\]|\\.)*"|[^"]+/g;
 
 /** Extracts the values of a parsed body. Throws if it is not JSON, or lacks a required field. */
 export function extractValues(

@@ -70,8 +70,8 @@ export interface ResponseRules<Status = AnyStatus> {
    */
   readonly indeterminate?: ResponseRule<Status>;
   /**
-   * The key has no value, or the queue is empty. As a client option, it applies to `read` and
-   * `dequeue`. Default: a 404 or `NOT_FOUND` in response to a read.
+   * The key has no value, or the queue or range is empty. As a client option, it applies to `read`,
+   * `scan` and `dequeue`. Default: a 404 or `NOT_FOUND` in response to a read or a scan.
    */
   readonly absent?: ResponseRule<Status>;
   /**

@@ -1,8 +1,9 @@
-import { createInterface } from 'node:readline';
+import { StringDecoder } from 'node:string_decoder';
 import { execa } from 'execa';
 import type { JsonObject } from '../../../core/json.ts';
 import type { JsonCodec } from './json-codec.ts';
 import { formatError } from '../outcomes.ts';
+import { ResponseTooLarge, maxResponseBytes } from '../response-limit.ts';
 import { killAfterExit } from '../../../core/host/watchdog.ts';
 
 /**
@@ -26,7 +27,7 @@ type RequestResult =
 export type Reply = RequestResult & { readonly request: string };
 
 export interface ProcessEvents {
-  readonly line: (text: string, fd: 1 | 2) => void;
+  readonly output: (bytes: Uint8Array, fd: 1 | 2) => void;
   readonly end: (why: string) => void;
 }
 
@@ -53,8 +54,8 @@ export function spawnProcess(
     reject: false,
   });
   killAfterExit(child.nodeChildProcess);
-  createInterface({ input: child.stdout }).on('line', (line) => events.line(line, 1));
-  createInterface({ input: child.stderr }).on('line', (line) => events.line(line, 2));
+  child.stdout.on('data', (bytes: Buffer) => events.output(bytes, 1));
+  child.stderr.on('data', (bytes: Buffer) => events.output(bytes, 2));
   void child.then(({ exitCode, signal, cause }) =>
     events.end(
       child.pid === undefined
@@ -104,9 +105,21 @@ export function startSubprocess(
       resolve({ kind: 'answer', answer, response: line });
     }
   };
+  const onOverflow = (): void => {
+    failPending(new ResponseTooLarge().message);
+    child.kill();
+  };
+  const readers = {
+    1: createLineReader(onLine, onOverflow),
+    2: createLineReader(recordOutput, onOverflow),
+  };
   const child = start({
-    line: (line, fd) => (fd === 1 ? onLine(line) : recordOutput(line)),
-    end: failPending,
+    output: (bytes, fd) => readers[fd](bytes),
+    end(why) {
+      // The last line may lack its newline.
+      for (const read of Object.values(readers)) read(Buffer.from('\n'));
+      failPending(why);
+    },
   });
 
   return {
@@ -129,6 +142,27 @@ export function startSubprocess(
     isFree: () => gone === null && waiting.size === 0,
     isStarting: () => gone === null && waiting.size === count && count < maxRequestsWhileStarting,
     end: () => child.kill(),
+  };
+}
+
+/** Returns a function that takes the parts of a stream. It drops a line that exceeds the limit. */
+function createLineReader(
+  onLine: (line: string) => void,
+  onOverflow: () => void,
+): (bytes: Uint8Array) => void {
+  const decoder = new StringDecoder();
+  let line = '';
+  return (bytes) => {
+    const [first = '', ...others] = decoder.write(bytes).split('\n');
+    line += first;
+    if (line.length > maxResponseBytes) {
+      line = '';
+      onOverflow();
+    }
+    for (const next of others) {
+      onLine(line.trimEnd());
+      line = next;
+    }
   };
 }
 

@@ -3,6 +3,7 @@ import { type AddressInfo, type Socket, createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isAcknowledgment } from './failure-signals.ts';
 import type { Op, Outcome } from '../../../core/history/event.ts';
+import type { Clock } from '../../../core/time/clock.ts';
 import { toPeer } from '../nodes.ts';
 import type { Peer } from '../peer.ts';
 import { systemClock } from '../system-clock.ts';
@@ -47,6 +48,59 @@ describe('a line protocol', () => {
     });
     expect(await invoke(tcp(requests), read, node)).toMatchObject({ phase: 'ok', value: 12 });
     expect(await invoke(tcp(requests), read, node)).toMatchObject({ reason: 'disconnected' });
+  });
+
+  /** The replies arrive on one connection each, which stays open. Silence ends at once if `isSlow`. */
+  async function exchange(
+    replies: readonly (readonly string[])[],
+    ops: readonly Op[],
+    isSlow: boolean,
+  ): Promise<Outcome[]> {
+    const waiting = [...replies];
+    let sendPart = (): void => undefined;
+    const node = await serve('n1', (socket) => {
+      const parts = [...(waiting.shift() ?? [])];
+      sendPart = () => {
+        if (parts.length > 0 && socket.writable) socket.write(parts.shift()!);
+      };
+      socket.on('error', () => undefined).on('data', sendPart);
+    });
+    const clock: Clock = {
+      ...systemClock,
+      sleep: () => Promise.resolve(),
+      after(delayMs, act) {
+        if (delayMs > 1000 || !isSlow) return () => undefined;
+        return systemClock.after(0, () => {
+          act();
+          sendPart();
+        });
+      },
+    };
+    const definition = tcp(requests, { fail: { body: /full/ }, indeterminate: { body: /busy/ } });
+    await using client = createTextClient(definition, { node, timeoutMs: 10_000, clock }, '.');
+    const outcomes: Outcome[] = [];
+    for (const op of ops) outcomes.push(await client.invoke(op));
+    return outcomes;
+  }
+
+  it('waits for the rest of a line, however long the node is silent', async () => {
+    const [, outcome] = await exchange([['OK\n'], ['12', '34', '5\n']], [write, read], true);
+    expect(outcome).toMatchObject({ phase: 'ok', value: 12_345 });
+  });
+
+  it('lets a node that sends no newline close the connection', async () => {
+    const outcomes = await exchange([['OK'], ['5'], ['5'], ['5']], [write, read], true);
+    expect(outcomes).toMatchObject([{ phase: 'ok' }, { phase: 'ok', value: 5 }]);
+  });
+
+  it.each([
+    ['disk full\n', write, { phase: 'fail' }],
+    ['busy\n', write, { phase: 'info' }],
+    ['OK\n> ', write, { phase: 'ok' }],
+    ['[1,2]', read, { phase: 'ok', value: [1, 2] }],
+    [`"${'x'.repeat(300_000)}"\n`, read, { phase: 'ok', value: 'x'.repeat(300_000) }],
+  ])('does not wait for silence after a known response, case %#', async (reply, op, expected) => {
+    expect(await exchange([[reply]], [op], false)).toMatchObject([expected]);
   });
 
   it('ends its connection without an error on the server', async () => {

@@ -3,13 +3,14 @@ import type { Address } from '../../../core/cluster/cluster.ts';
 import type { Op, Outcome, RawExchange } from '../../../core/history/event.ts';
 import { type Json, isObject } from '../../../core/json.ts';
 import type { Client } from '../../../core/system/system.ts';
-import { type Classification, classifyResponse } from './classify.ts';
-import { toClientCall } from './client-call.ts';
+import { type Classification, classifyResponse, findRule } from './classify.ts';
+import { isLookup, toClientCall } from './client-call.ts';
 import type { ClientOptions } from './client-options.ts';
 import { parseCommand } from '../commands.ts';
 import { createOperationDeadline } from '../deadline.ts';
 import { isAcknowledgment, isMissingKeyText, isNotLeaderText } from './failure-signals.ts';
 import { type ParsedRequest, renderRequest } from './http-requests.ts';
+import { type Framing, type Greeting, sendLine } from './line-transport.ts';
 import { withGeneratedValues } from './generated-values.ts';
 import { failOutcome, hasResult, indeterminateOutcome, isConditional } from '../outcomes.ts';
 import type { Peer } from '../peer.ts';
@@ -18,14 +19,13 @@ import { classifyRedirect, doubtFailure } from './redirect-outcomes.ts';
 import type { Query } from './query.ts';
 import type { TextClient } from './text-requests.ts';
 import {
-  type Greeting,
   type RespConnections,
   type TextReply,
   type TextResponse,
   createRespConnections,
   runClient,
-  sendLine,
 } from './text-transports.ts';
+import { getClock } from '../system-clock.ts';
 import { explainConnectionError } from '../tls.ts';
 
 const maxRedirects = 5;
@@ -91,7 +91,15 @@ export function createTextQuery({ protocol, options }: TextClient, directory: st
     } else if (protocol === 'tcp') {
       reply = await sendLine(
         node,
-        { text: request + terminator, halfClose, greeting: {}, isComplete: () => false, signal },
+        {
+          text: request + terminator,
+          halfClose,
+          greeting: {},
+          framing: {},
+          isRecognized: () => false,
+          clock: getClock(transport),
+          signal,
+        },
         transport,
       );
     } else {
@@ -136,27 +144,55 @@ function substitute(template: string, values: Values): string {
  */
 async function exchangeLine(
   sent: Sent,
-  { node, transport }: ClientOptions,
+  { node, transport, clock }: ClientOptions,
   greeting: Greeting,
 ): Promise<TextReply> {
   const { client, request, values, signal } = sent;
   const { terminator = '\n', halfClose = false } = client.options;
-  const send = (each: ParsedRequest, isComplete: (text: string) => boolean): Promise<TextReply> => {
+  const framing = getFraming(transport?.virtualNetwork ?? client);
+  const send = (
+    each: ParsedRequest,
+    isRecognized: (text: string) => boolean,
+  ): Promise<TextReply> => {
     const text = render(client, each, values) + terminator;
-    return sendLine(node, { text, halfClose, greeting, isComplete, signal }, transport);
+    return sendLine(
+      node,
+      { text, halfClose, greeting, framing, isRecognized, clock, signal },
+      transport,
+    );
   };
-  const reply = await send(
-    request,
-    (text) =>
-      isNotLeaderText(text) ||
-      classifyReply({ kind: 'answer', status: 0, text }, sent).phase === 'ok',
-  );
+  const reply = await send(request, (text) => hasKnownMeaning(text, sent));
   const { read } = client.requests;
-  if (reply.kind !== 'answer' || reply.isCloseDelimited !== true || read === undefined)
-    return reply;
-  if ((await send(read, () => true)).kind === 'answer') return reply;
+  if (reply.kind !== 'answer' || reply.isCloseDelimited !== true) return reply;
+  const isDeliberate =
+    read === undefined
+      ? framing.end !== 'newline'
+      : (await send(read, () => true)).kind === 'answer';
+  if (isDeliberate) return reply;
   const error = `the response may be truncated: ${reply.text} has no newline, and the node stopped responding`;
   return { kind: 'lost', error };
+}
+
+/** The clients of real nodes share what they have seen. Each simulation has its own, so that it repeats. */
+const framings = new WeakMap<object, Framing>();
+
+function getFraming(scope: object): Framing {
+  const framing = framings.get(scope) ?? {};
+  framings.set(scope, framing);
+  return framing;
+}
+
+function hasKnownMeaning(text: string, sent: Sent): boolean {
+  if (isNotLeaderText(text)) return true;
+  const described = describeResponse({ kind: 'answer', status: 0, text }, sent);
+  const outcome = classifyResponse(described);
+  if (outcome.phase === 'ok' || outcome.reason !== 'unclear') return true;
+  try {
+    return findRule(described, ['indeterminate']) !== undefined;
+  } catch {
+    // The outcome names the error of the condition.
+    return false;
+  }
 }
 
 /** Sends a Redis command. Follows redirects to nodes of the cluster, and to no other address. */
@@ -226,7 +262,7 @@ function describeResponse(reply: TextResponse, { op, request, client }: Sent): C
   const { status } = reply;
   const text = stripVTControlCharacters(reply.text).trim();
   const json = request.codec.parse((reply.payload ?? text).replace(valueLabel, ''));
-  const isAbsent = op.op === 'read' && isMissingKeyText(text);
+  const isAbsent = isLookup(op) && op.op !== 'dequeue' && isMissingKeyText(text);
   // A text protocol has no status that says so, and many clients exit with 0 after an error.
   const isDoubtful = hasResult(op)
     ? text === ''
@@ -241,6 +277,7 @@ function describeResponse(reply: TextResponse, { op, request, client }: Sent): C
     meaning: isAbsent ? { kind: 'not-found' } : meaning,
     isNil: isNil(reply),
     isUnacknowledged: isDoubtful,
+    lacksStatus: client.protocol !== 'resp',
     summarize: () => excerpt(status === 0 ? text : formatResponse(reply)) || 'an empty response',
   };
 }

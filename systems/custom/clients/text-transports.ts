@@ -1,13 +1,16 @@
-/* Sends one request of a `tcp`, `resp` or `shell` client, without retries. */
+/* Sends one request of a `resp` or `shell` client, without retries. `tcp` shares the sockets. */
 import { once } from 'node:events';
 import { type Socket, connect } from 'node:net';
-import type { Clock } from '../../../core/time/clock.ts';
 import type { Address } from '../../../core/cluster/cluster.ts';
-import { type RespReply, createReplyParser } from '../../../core/wire/resp-reply.ts';
+import {
+  type RespReply,
+  createReplyParser,
+  defaultReplyLimits,
+} from '../../../core/wire/resp-reply.ts';
 import type { Reply } from './http-reply.ts';
+import { ResponseTooLarge, maxResponseBytes } from '../response-limit.ts';
 import { runShellCommand } from '../shell-command.ts';
 import { connectVirtually } from '../simulated/socket.ts';
-import { getClock } from '../system-clock.ts';
 import type { Transport } from '../transport.ts';
 
 /** As for HTTP, the request cannot have reached the node after `unsent`. */
@@ -25,28 +28,9 @@ export interface TextResponse {
   readonly isCloseDelimited?: boolean;
 }
 
-/** What a node sends before the first request, once that is known. */
-export interface Greeting {
-  lines?: number;
-  isSent?: boolean;
-}
+export const closedEarly = 'the node closed the connection without a response';
 
-export interface LineRequest {
-  readonly text: string;
-  readonly halfClose: boolean;
-  readonly greeting: Greeting;
-  /** Whether these complete lines are the whole response. */
-  readonly isComplete: (text: string) => boolean;
-  readonly signal: AbortSignal;
-}
-
-const greetingMs = 100;
-/** A response that is not recognized as complete ends after this much silence. */
-const silenceMs = 100;
-const maxResponseLength = 100_000;
-const closedEarly = 'the node closed the connection without a response';
-
-function openSocket({ host, port }: Address, { virtualNetwork }: Transport): Socket {
+export function openSocket({ host, port }: Address, { virtualNetwork }: Transport): Socket {
   const socket =
     virtualNetwork === undefined
       ? connect({ host, port, noDelay: true })
@@ -55,7 +39,7 @@ function openSocket({ host, port }: Address, { virtualNetwork }: Transport): Soc
 }
 
 /** Runs one exchange, and converts its errors to replies. An error destroys the socket. */
-async function exchangeOn(
+export async function exchangeOn(
   socket: Socket,
   signal: AbortSignal,
   exchange: () => Promise<TextResponse>,
@@ -77,82 +61,6 @@ async function exchangeOn(
   } finally {
     signal.removeEventListener('abort', abort);
   }
-}
-
-/**
- * The side that closes first holds its port in TIME_WAIT, unless it resets the connection. The
- * reset follows a FIN, so that the server sees an ordinary end and not an error that may crash it.
- */
-function closeSocket(socket: Socket): void {
-  const reset = (): void => {
-    if (!socket.destroyed) socket.resetAndDestroy();
-  };
-  if (socket.writableFinished || socket.destroyed) reset();
-  else socket.once('finish', reset).end();
-}
-
-/** Sends a request of a line protocol, after the node's greeting if it has one. */
-export async function sendLine(
-  to: Address,
-  request: LineRequest,
-  transport: Transport = {},
-): Promise<TextReply> {
-  const { text, greeting, isComplete, signal } = request;
-  const clock = getClock(transport);
-  const socket = openSocket(to, transport);
-  const reply = await exchangeOn(socket, signal, async () => {
-    socket.setEncoding('utf8');
-    if (greeting.isSent === undefined) {
-      await clock.sleep(greetingMs, signal);
-      signal.throwIfAborted();
-      const received = (socket.read() as string | null) ?? '';
-      greeting.isSent = received !== '';
-      greeting.lines = countLines(received);
-    } else if (greeting.isSent) {
-      await receive(socket, clock, (received) => countLines(received) >= (greeting.lines ?? 0));
-    }
-    if (request.halfClose) socket.end(text);
-    else socket.write(text);
-    const received = await receive(
-      socket,
-      clock,
-      (part) => part.endsWith('\n') && isComplete(part),
-    );
-    const isCloseDelimited = socket.destroyed && !received.endsWith('\n');
-    return { kind: 'answer', status: 0, text: received, isCloseDelimited };
-  });
-  closeSocket(socket);
-  return reply;
-}
-
-function countLines(text: string): number {
-  return text.split('\n').length - 1;
-}
-
-/** Receives text until it is complete, the node falls silent, or the node closes the connection. */
-function receive(
-  socket: Socket,
-  clock: Clock,
-  isComplete: (text: string) => boolean,
-): Promise<string> {
-  return new Promise((resolve, reject) => {
-    let text = '';
-    let cancelTimer: (() => void) | undefined;
-    const finish = (): void => {
-      cancelTimer?.();
-      socket.off('data', onData).off('close', finish);
-      if (text !== '') resolve(text);
-      else reject(socket.errored ?? new Error(closedEarly));
-    };
-    const onData = (part: string): void => {
-      text += part;
-      cancelTimer?.();
-      if (text.length > maxResponseLength || isComplete(text)) finish();
-      else cancelTimer = clock.after(silenceMs, finish);
-    };
-    socket.on('data', onData).on('close', finish);
-    if (socket.destroyed) finish();
-  });
 }
 
 /** Persistent connections of the Redis protocol, one for each address. */
@@ -179,13 +87,25 @@ export function createRespConnections(transport: Transport = {}): RespConnection
   };
 }
 
+/** The size of the whole reply is the only limit on its parts. */
+const replyLimits = {
+  ...defaultReplyLimits,
+  maxLineBytes: maxResponseBytes,
+  maxBulkBytes: maxResponseBytes,
+  maxItems: maxResponseBytes,
+};
+
 function sendCommand(socket: Socket, words: readonly string[]): Promise<TextResponse> {
   return new Promise((resolve, reject) => {
-    const parser = createReplyParser((bytes, start, end) =>
-      Buffer.from(bytes.subarray(start, end)).toString(),
+    const parser = createReplyParser(
+      (bytes, start, end) => Buffer.from(bytes.subarray(start, end)).toString(),
+      replyLimits,
     );
+    let receivedBytes = 0;
     const onClose = (): void => reject(socket.errored ?? new Error(closedEarly));
     const onData = (chunk: Buffer): void => {
+      receivedBytes += chunk.length;
+      if (receivedBytes > maxResponseBytes) throw new ResponseTooLarge();
       parser.push(chunk);
       const reply = parser.next();
       if (reply === null) return;
@@ -235,6 +155,8 @@ export async function runClient(
   try {
     const { code, stdout, stderr } = await runShellCommand(line, directory, signal);
     if (signal.aborted) return { kind: 'late', error: signal.reason };
+    if (Math.max(stdout.length, stderr.length) > maxResponseBytes)
+      return { kind: 'lost', error: new ResponseTooLarge() };
     if (code === null) {
       return { kind: 'lost', error: `the command was killed after printing: ${stdout}${stderr}` };
     }

@@ -1,7 +1,6 @@
-import { dirname } from 'node:path';
 import { type SyncResult, execaSync } from 'execa';
-import { type ComposeModel, mapValues } from './model.ts';
-import { normalizeService } from './normalize.ts';
+import { ComposeError } from './compose-error.ts';
+import type { ComposeModel } from './model.ts';
 
 /** The Docker plugin, and the same program installed on its own. */
 const installations = [['docker', 'compose'], ['docker-compose']];
@@ -9,36 +8,82 @@ const installations = [['docker', 'compose'], ['docker-compose']];
 const runOptions = { timeout: 60_000, reject: false } as const;
 
 /** What Compose made of a project. */
-export type ConfigResult =
-  | { readonly kind: 'resolved'; readonly model: ComposeModel; readonly unset: readonly string[] }
-  | { readonly kind: 'rejected'; readonly message: string }
-  | { readonly kind: 'not-installed' };
+export interface ComposeConfig {
+  /** It has only the services that are enabled. */
+  readonly model: ComposeModel;
+  /** The variables that the files use, but that are not set. */
+  readonly unset: readonly string[];
+}
 
-/** Resolves Compose files, with all profiles, through `docker compose config`. It needs no daemon. */
-export function runComposeConfig(paths: readonly string[]): ConfigResult {
-  const compose = installations.find((command) => {
+let installed: readonly string[] | undefined;
+
+/** Returns the command of Compose, or undefined if version 2 or newer is not installed. */
+export function findCompose(): readonly string[] | undefined {
+  installed ??= installations.find((command) => {
     const version = run([...command, 'version', '--short']);
     // Version 1 cannot print JSON.
     return !version.failed && !/^v?1\./.test(version.stdout);
   });
-  if (compose === undefined) return { kind: 'not-installed' };
-  const files = paths.flatMap((path) => ['--file', path]);
-  const config = ['--profile', '*', 'config', '--format', 'json'];
-  const { failed, stdout, stderr, shortMessage = '' } = run([...compose, ...files, ...config]);
-  if (failed)
-    return { kind: 'rejected', message: (stderr.trim() || shortMessage).split('\n').at(-1) ?? '' };
+  return installed;
+}
 
+/**
+ * Resolves Compose files through `docker compose config`, which needs no daemon. As with
+ * `docker compose up SERVICE`, a requested service and its dependencies are enabled whatever their profiles.
+ */
+export function runComposeConfig(
+  paths: readonly string[],
+  requested: readonly string[],
+): ComposeConfig {
+  const config = printConfig(paths, []);
+  const missing = requested.filter((name) => !Object.hasOwn(config.model.services, name));
+  if (missing.length === 0) return config;
+  const known = Object.keys(config.model.services).join(', ');
+  const { model: more } = printConfig(
+    paths,
+    missing,
+    `expected services in \`nodes\` (${known}, or one with a profile), got ${missing.join(', ')}`,
+  );
+  const { name, services, volumes, networks, secrets, configs } = config.model;
+  const model = {
+    name,
+    services: { ...more.services, ...services },
+    volumes: { ...more.volumes, ...volumes },
+    networks: { ...more.networks, ...networks },
+    secrets: { ...more.secrets, ...secrets },
+    configs: { ...more.configs, ...configs },
+  };
+  return { ...config, model };
+}
+
+function printConfig(
+  paths: readonly string[],
+  services: readonly string[],
+  problem = 'expected a project that Compose accepts',
+): ComposeConfig {
+  const compose = findCompose();
+  if (compose === undefined) {
+    throw new ComposeError(
+      `expected Docker Compose 2 or newer, to read ${paths.join(' and ')}, but neither \`docker compose\` nor \`docker-compose\` is such a version. Install it: https://docs.docker.com/compose/install/`,
+    );
+  }
+  const files = paths.flatMap((path) => ['--file', path]);
+  const config = ['config', '--format', 'json', '--', ...services];
+  const { failed, stdout, stderr, shortMessage = '' } = run([...compose, ...files, ...config]);
+  if (failed) {
+    const errors = stderr.split('\n').filter((line) => !line.includes('level=warning'));
+    const message = errors.join('\n').trim() || shortMessage;
+    throw new ComposeError(
+      `${paths.join(', ')}: ${problem}; docker compose config says: ${message}`,
+    );
+  }
   // The output is itself a Compose file, so its dollar signs are escaped.
   const printed = JSON.parse(stdout.replaceAll('$$', '$')) as Partial<ComposeModel>;
-  const [path = ''] = paths;
-  const services = mapValues(printed.services ?? {}, (service) =>
-    normalizeService(service, dirname(path), () => path),
-  );
+  const empty = { name: '', services: {}, volumes: {}, networks: {}, secrets: {}, configs: {} };
   const unset = [...stderr.matchAll(/The \\?"(\w+)\\?" variable is not set/g)];
   return {
-    kind: 'resolved',
-    model: { name: '', volumes: {}, networks: {}, secrets: {}, configs: {}, ...printed, services },
-    unset: unset.map(([, name = '']) => name),
+    model: { ...empty, ...printed },
+    unset: [...new Set(unset.map(([, name = '']) => name))].sort(),
   };
 }
 

@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { runComposeConfig } from './compose-cli.ts';
-import { type ComposeContents, findComposeFiles, readCompose } from './compose-file.ts';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { lacksCompose } from '../testing/compose.ts';
+import { findComposeFiles, readCompose } from './compose-file.ts';
 
 const files: Readonly<Record<string, string>> = {
   '.env':
@@ -61,63 +61,48 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-function writeProject(encode: (text: string) => string): readonly string[] {
+function writeProject(): readonly string[] {
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
-    writeFileSync(join(directory, name), encode(text));
+    writeFileSync(join(directory, name), text);
   }
   return findComposeFiles(directory).map((name) => join(directory, name));
 }
 
-describe.each([
-  ['Unix line endings', (text: string) => text],
-  ['CRLF and a byte order mark', (text: string) => `\uFEFF${text.replaceAll('\n', '\r\n')}`],
-])('a project with %s', (_, encode) => {
-  const readOwn = (): ComposeContents => readCompose(writeProject(encode), [], 'own');
-
-  it('is read by the rules of the Compose Specification', () => {
-    const { services, warnings } = readOwn();
-    const [cache, ledger] = services;
-    expect(warnings).toEqual(['the Compose key `secrets.unborn` of ledger is not applied']);
-    expect(cache?.container).toMatchObject({
-      image: 'memo:3',
-      mounts: [{ source: join(directory, 'extra/seed') }],
-    });
-    expect(ledger?.ports).toEqual([7000, 7001]);
-    expect(ledger?.container.environment).toEqual({
-      ADDED: '9007199254740993',
-      FROM_FILE: 'north-1',
-      INHERITED: 'v3',
-      LINES: 'a\nb',
-      LITERAL: '$RELEASE',
-      SHADOWED: 'inline',
-      ZONE: 'north',
-    });
-    expect(ledger?.container).toMatchObject({
-      image: 'bank-ledger',
-      build: {
-        context: join(directory, 'base/source'),
-        args: { ZONE: 'north' },
-        target: 'release',
-      },
-      command: ['sh', '-c', 'echo "a b" && run $HOME', 'c d', '$(e f)'],
-      aliases: ['books', 'ledger', 'ledger.internal', 'the-ledger'],
-      dependsOn: [{ service: 'cache', condition: 'healthy' }],
-      healthCheck: { test: ['CMD-SHELL', 'true'], startPeriodMs: 90_000 },
-      tmpfs: ['/fast'],
-      mounts: [
-        { source: join(directory, 'other'), target: '/conf', readOnly: true },
-        { name: 'journal', target: '/data' },
-        { source: join(directory, 'ledger.env'), target: '/run/secrets/token', readOnly: true },
-      ],
-    });
+it.skipIf(lacksCompose)('a project is what Compose makes of its files', () => {
+  const { services, warnings } = readCompose(writeProject());
+  const [cache, ledger] = services;
+  expect(warnings).toEqual(['the Compose key `secrets.unborn` of ledger is not applied']);
+  expect(cache?.container).toMatchObject({
+    image: 'memo:3',
+    mounts: [{ source: join(directory, 'extra/seed') }],
   });
-
-  it('is read as docker compose config reads it', ({ skip }) => {
-    const paths = writeProject(encode);
-    const { kind } = runComposeConfig(paths);
-    skip(kind === 'not-installed', 'Compose is not installed');
-    expect(kind).toBe('resolved');
-    expect(readOwn()).toEqual(readCompose(paths));
+  expect(ledger?.ports).toEqual([7000, 7001]);
+  expect(ledger?.container.environment).toEqual({
+    ADDED: '9007199254740993',
+    FROM_FILE: 'north-1',
+    INHERITED: 'v3',
+    LINES: 'a\nb',
+    LITERAL: '$RELEASE',
+    SHADOWED: 'inline',
+    ZONE: 'north',
+  });
+  expect(ledger?.container).toMatchObject({
+    image: 'bank-ledger',
+    build: {
+      context: join(directory, 'base/source'),
+      args: { ZONE: 'north' },
+      target: 'release',
+    },
+    command: ['sh', '-c', 'echo "a b" && run $HOME', 'c d', '$(e f)'],
+    aliases: ['books', 'ledger', 'ledger.internal', 'the-ledger'],
+    dependsOn: [{ service: 'cache', condition: 'healthy' }],
+    healthCheck: { test: ['CMD-SHELL', 'true'], startPeriodMs: 90_000 },
+    tmpfs: ['/fast'],
+    mounts: [
+      { source: join(directory, 'other'), target: '/conf', readOnly: true },
+      { name: 'journal', target: '/data' },
+      { source: join(directory, 'ledger.env'), target: '/run/secrets/token', readOnly: true },
+    ],
   });
 });

@@ -4,10 +4,7 @@ import type { Container } from '../../../core/system/container.ts';
 import { runComposeConfig } from './compose-cli.ts';
 import { ComposeError } from './compose-error.ts';
 import { type ProjectContext, createContainer } from './containers.ts';
-import type { Variables } from './interpolate.ts';
-import { type ComposeModel, type ServiceModel, withLocation } from './model.ts';
-import { selectEnabled } from './profiles.ts';
-import { readProjectVariables, resolveModel } from './resolve.ts';
+import { type ServiceModel, withLocation } from './model.ts';
 import { listWarnings } from './unapplied.ts';
 
 /** What one or more Compose files define. */
@@ -47,65 +44,34 @@ export function findComposeFiles(directory: string): readonly string[] {
 
 /**
  * Reads Compose files, of which later ones override earlier ones. The `requested` services are
- * enabled whatever their profiles. It uses `docker compose config` if that is installed, unless
- * `reader` is `own`.
+ * enabled whatever their profiles.
  */
 export function readCompose(
   paths: readonly string[],
   requested: readonly string[] = [],
-  reader: 'auto' | 'own' = 'auto',
 ): ComposeContents {
   const [path] = paths;
   if (path === undefined) throw new Error('expected at least one Compose file, got none');
   const directory = dirname(path);
-  const variables = readProjectVariables(directory, process.env);
-  const { model, warnings } = loadModel(paths, variables, reader);
+  const { model, unset } = runComposeConfig(paths, requested);
   const names = Object.keys(model.services).sort(
     new Intl.Collator('en', { numeric: true }).compare,
   );
   if (names.length === 0) {
     throw new ComposeError(`${path}: expected \`services\` with at least one service, found none`);
   }
-  const unknown = requested.find((name) => !names.includes(name));
-  if (unknown !== undefined) {
-    throw new Error(
-      `expected services of ${path} in \`nodes\` (${names.join(', ')}), got "${unknown}"`,
-    );
-  }
-  const enabled = selectEnabled(model.services, requested, variables.COMPOSE_PROFILES ?? '');
-  const project = { model, directory, variables, enabled };
-  const services = names
-    .filter((name) => enabled.has(name))
-    .map((name) => withLocation(`${path}: service "${name}"`, () => createService(name, project)));
+  const project = { model, directory };
+  const services = names.map((name) =>
+    withLocation(`${path}: service "${name}"`, () => createService(name, project)),
+  );
+  const warnings = unset.map(
+    (name) => `the Compose variable ${name} is not set, and is replaced by an empty string`,
+  );
   return {
     name: model.name,
     services,
     warnings: [...warnings, ...warnOfOverride(paths), ...listWarnings(project)],
   };
-}
-
-function loadModel(
-  paths: readonly string[],
-  variables: Variables,
-  reader: 'auto' | 'own',
-): { readonly model: ComposeModel; readonly warnings: readonly string[] } {
-  const config = reader === 'auto' ? runComposeConfig(paths) : undefined;
-  const unset = new Set(config?.kind === 'resolved' ? config.unset : []);
-  // If Compose rejects the files, dtest's reader either names the line, or finds that the problem
-  // is in a part that it does not use.
-  const model =
-    config?.kind === 'resolved'
-      ? config.model
-      : resolveModel(paths, variables, (name) => unset.add(name));
-  const warnings = [...unset]
-    .sort()
-    .map((name) => `the Compose variable ${name} is not set, and is replaced by an empty string`);
-  if (config?.kind === 'rejected') {
-    warnings.push(
-      `dtest read the files itself, since docker compose config failed: ${config.message}`,
-    );
-  }
-  return { model, warnings };
 }
 
 /** `docker compose up` reads an override file by itself, but not if files are named, as here. */
@@ -145,7 +111,7 @@ function parsePort(port: string | number): number {
 }
 
 function countReplicas({ scale, deploy }: ServiceModel): number {
-  const given = String(scale ?? deploy?.replicas ?? 1);
-  if (/^\d{1,3}$/.test(given)) return Number(given);
-  throw new Error(`expected from 0 to 999 replicas, got "${given}"`);
+  const count = scale ?? deploy?.replicas ?? 1;
+  if (count >= 0 && count <= 999) return count;
+  throw new Error(`expected from 0 to 999 replicas, got ${count}`);
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { posix } from 'node:path';
+import { posix, resolve } from 'node:path';
 import type {
   Build,
   Container,
@@ -9,7 +9,6 @@ import type {
 } from '../../../core/system/container.ts';
 import { containsPath } from '../../../core/host/contains-path.ts';
 import { isConfinedCapability, isEngineSocket } from './host-access.ts';
-import type { Variables } from './interpolate.ts';
 import {
   type BuildModel,
   type ComposeModel,
@@ -19,9 +18,7 @@ import {
   type VolumeModel,
   isMapping,
   mapValues,
-  parseBoolean,
 } from './model.ts';
-import { inheritVariables, resolveEnvironment } from './resolve.ts';
 import { findStaticAddress } from './static-addresses.ts';
 
 /** The project that a service belongs to. */
@@ -29,9 +26,6 @@ export interface ProjectContext {
   readonly model: ComposeModel;
   /** The directory of the first Compose file. */
   readonly directory: string;
-  readonly variables: Variables;
-  /** The names of the services that are started. */
-  readonly enabled: ReadonlySet<string>;
 }
 
 /** Converts a service to the settings of its containers. `unapplied.ts` names what this leaves out. */
@@ -41,25 +35,22 @@ export function createContainer(
   project: ProjectContext,
 ): Container {
   const { image, build, command, entrypoint, user, working_dir: directory, hostname } = service;
-  if (image === undefined && build === undefined) {
-    throw new Error('expected `image` or `build`, got neither');
-  }
   const { volumes = [], healthcheck, stop_signal: stopSignal, platform = '' } = service;
   const healthCheck = healthcheck && parseHealthCheck(healthcheck);
-  const staticAddress = findStaticAddress(service, project);
+  const staticAddress = findStaticAddress(service, project.model);
   return {
     image: image ?? `${project.model.name}-${name}`.toLowerCase(),
-    ...(build === undefined ? {} : { build: parseBuild(build, service, project.variables) }),
+    ...(build === undefined ? {} : { build: parseBuild(build, project.directory) }),
     ...(platform === '' ? {} : { platform }),
-    environment: resolveEnvironment(service, project.variables),
+    environment: omitUnset(service.environment),
     ...(entrypoint == null ? {} : { entrypoint }),
     ...(command == null ? {} : { command }),
-    ...(user === undefined ? {} : { user: String(user) }),
+    ...(user === undefined ? {} : { user }),
     ...(directory === undefined ? {} : { cwd: directory }),
     ...(hostname === undefined ? {} : { hostname }),
     ...(healthCheck === undefined ? {} : { healthCheck }),
     ...(stopSignal === undefined ? {} : { stopSignal }),
-    hasInit: parseBoolean(service.init),
+    hasInit: service.init === true,
     mounts: [
       ...volumes.flatMap((volume) => parseMount(volume, project.directory) ?? []),
       ...listFileMounts(service, project.model),
@@ -69,7 +60,7 @@ export function createContainer(
       ...volumes.filter(({ type }) => type === 'tmpfs').map(({ target }) => target),
     ],
     aliases: listAliases(name, service, project.model),
-    extraHosts: (service.extra_hosts ?? []).map((entry) => entry.replace('=', ':')).sort(),
+    extraHosts: listExtraHosts(service),
     capabilities: (service.cap_add ?? []).filter(isConfinedCapability),
     ...parseRestart(service),
     ...(staticAddress && { staticAddress }),
@@ -82,15 +73,27 @@ export function createContainer(
 function parseRestart({
   restart = 'no',
   deploy: { restart_policy: deployed } = {},
-}: ServiceModel): Pick<Container, 'restartsOnFailure' | 'maxRestarts' | 'isPermanent'> {
-  const [policy = '', limit] =
+}: ServiceModel): Pick<Container, 'restart'> {
+  const [name = '', limit = 0] =
     deployed === undefined
-      ? String(restart).split(':')
+      ? restart.split(':')
       : [deployed.condition ?? 'any', deployed.max_attempts];
-  if (['always', 'unless-stopped', 'any'].includes(policy))
-    return { restartsOnFailure: true, isPermanent: true };
-  const restartsOnFailure = policy === 'on-failure';
-  return { restartsOnFailure, ...(limit !== undefined && { maxRestarts: Number(limit) }) };
+  const policy = name === 'any' ? 'always' : name;
+  if (policy === 'always' || policy === 'unless-stopped') return { restart: { policy } };
+  return policy === 'on-failure' ? { restart: { policy, maxRetries: Number(limit) } } : {};
+}
+
+function omitUnset(
+  variables: Readonly<Record<string, string | null>> = {},
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(variables).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
+  );
+}
+
+function listExtraHosts({ extra_hosts: hosts = [] }: ServiceModel): readonly string[] {
+  const entries = isMapping(hosts) ? Object.entries(hosts).map((each) => each.join('=')) : hosts;
+  return entries.map((entry) => entry.replace('=', ':')).sort();
 }
 
 function parseLimit(given: unknown, name: string): { soft: number; hard: number } {
@@ -103,21 +106,23 @@ function parseLimit(given: unknown, name: string): { soft: number; hard: number 
   );
 }
 
-function parseBuild(build: BuildModel, service: ServiceModel, variables: Variables): Build {
+function parseBuild(build: BuildModel, directory: string): Build {
   const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline, target } = build;
   return {
-    context,
+    // Some releases of Compose leave a path relative.
+    context: /^(?:\w+:\/\/|git@|github\.com\/)/.test(context)
+      ? context
+      : resolve(directory, context),
     dockerfile,
-    args: inheritVariables(build.args ?? {}, variables),
+    args: omitUnset(build.args),
     ...(inline === undefined ? {} : { inline }),
     ...(target === undefined || target === '' ? {} : { target }),
-    reusesImage: service.image !== undefined && service.pull_policy !== 'build',
   };
 }
 
 function parseMount(volume: VolumeModel, projectDirectory: string): Mount | null {
-  const { type, source = '', target, bind } = volume;
-  const readOnly = parseBoolean(volume.read_only);
+  const { type, source = '', bind, read_only: readOnly = false } = volume;
+  const target = posix.resolve('/', volume.target);
   if (type === 'volume') return { kind: 'volume', name: source || null, target, readOnly };
   if (type !== 'bind' || isEngineSocket(volume)) return null;
   const options = [bind?.selinux, bind?.propagation].filter((option) => option !== undefined);
@@ -155,57 +160,33 @@ function listAliases(name: string, service: ServiceModel, model: ComposeModel): 
   return [...new Set(names.filter((each) => each !== undefined))].sort();
 }
 
-const conditions: Readonly<Record<string, Dependency['condition']>> = {
+const conditions = {
   service_started: 'started',
   service_healthy: 'healthy',
   service_completed_successfully: 'completed',
-};
+} as const;
 
-function listDependencies(service: ServiceModel, project: ProjectContext): readonly Dependency[] {
-  const { links = [], volumes_from: volumesFrom = [], network_mode: network, ipc, pid } = service;
-  const implied = [
-    ...links,
-    ...[volumesFrom].flat().filter((source) => !String(source).startsWith('container:')),
-    ...[network, ipc, pid].flatMap((mode) => /^service:(.*)/.exec(String(mode))?.slice(1) ?? []),
-  ].map((reference) => [String(reference).replace(/:.*/, ''), {}] as const);
-  const declared: NonNullable<ServiceModel['depends_on']> = {
-    ...Object.fromEntries(implied),
-    ...service.depends_on,
-  };
-  return Object.keys(declared)
-    .sort()
-    .flatMap((name) => {
-      const { condition: given = 'service_started', required } = declared[name] ?? {};
-      const condition = conditions[given];
-      if (condition === undefined) {
-        const known = Object.keys(conditions).join(', ');
-        throw new Error(`expected a condition of \`depends_on\` (${known}), got "${given}"`);
-      }
-      const isRequired = parseBoolean(required, true);
-      if (project.enabled.has(name)) return [{ service: name, condition, isRequired }];
-      // A service that a profile disables is never started implicitly. A warning names it.
-      if (!isRequired || name in project.model.services) return [];
-      throw new Error(`expected a service of the project in \`depends_on\`, got "${name}"`);
-    });
+/** Compose adds the dependencies that `links` and the like imply, and keeps optional ones that a profile disables. */
+function listDependencies(
+  { depends_on: declared = {} }: ServiceModel,
+  { model }: ProjectContext,
+): readonly Dependency[] {
+  return Object.entries(declared)
+    .filter(([name]) => Object.hasOwn(model.services, name))
+    .map(([name, { condition = 'service_started', required = true }]) => ({
+      service: name,
+      condition: conditions[condition],
+      isRequired: required,
+    }));
 }
 
-/** Docker's own defaults, which a file counts on when it leaves a key out. */
-const healthDefaults = { intervalMs: 30_000, timeoutMs: 30_000, retries: 3 };
-const quickIntervalMs = 1000;
-
-/** Without an `interval`, a service is checked more often than Docker would, and gets as many more retries. */
 function parseHealthCheck(check: HealthCheckModel): HealthCheck {
-  const speedUp = check.interval === undefined ? healthDefaults.intervalMs / quickIntervalMs : 1;
   return {
-    test: parseBoolean(check.disable) ? ['NONE'] : (check.test ?? []),
-    intervalMs: parseDurationMs(check.interval, quickIntervalMs),
-    timeoutMs: parseDurationMs(check.timeout, healthDefaults.timeoutMs),
-    startPeriodMs: parseDurationMs(check.start_period, 0),
-    // An image may ask for more retries than Docker's default, so there are never fewer than 30.
-    retries: Math.max(
-      check.retries === undefined ? 30 : 0,
-      Number(check.retries ?? healthDefaults.retries) * speedUp,
-    ),
+    test: check.disable === true ? ['NONE'] : (check.test ?? []),
+    intervalMs: parseDurationMs(check.interval),
+    timeoutMs: parseDurationMs(check.timeout),
+    startPeriodMs: parseDurationMs(check.start_period),
+    retries: check.retries ?? 0,
   };
 }
 
@@ -220,12 +201,7 @@ const unitsMs: Readonly<Record<string, number>> = {
 };
 
 /** Parses a Compose duration such as `1m30s`. */
-function parseDurationMs(given: string | number | undefined, defaultMs: number): number {
-  if (given === undefined) return defaultMs;
-  const text = String(given);
+function parseDurationMs(text = ''): number {
   const parts = [...text.matchAll(/(\d*\.?\d+)(ns|us|µs|ms|s|m|h)/g)];
-  if (text !== '0' && parts.map(([part]) => part).join('') !== text) {
-    throw new Error(`expected a duration such as 1m30s in \`healthcheck\`, got "${text}"`);
-  }
   return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitsMs[unit] ?? 0), 0);
 }

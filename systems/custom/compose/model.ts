@@ -16,48 +16,42 @@ export interface ComposeModel {
 /** A YAML mapping whose keys have not been interpreted. */
 export type Mapping = Readonly<Record<string, unknown>>;
 
-/** A value that is a string if it came from a variable. */
-type Interpolated<Value> = Value | string;
-
 /** The keys of a service that dtest reads. It may have others. */
 export interface ServiceModel extends Mapping {
   readonly image?: string;
   readonly build?: BuildModel;
-  readonly pull_policy?: string;
   readonly platform?: string;
   readonly command?: readonly string[] | null;
   readonly entrypoint?: readonly string[] | null;
-  /** Null stands for a variable that is inherited from the caller. */
+  /** With those of `env_file`. Null stands for a variable that is not set. */
   readonly environment?: Readonly<Record<string, string | null>>;
-  readonly env_file?: readonly EnvFileModel[];
   readonly expose?: readonly string[];
   readonly ports?: readonly PortModel[];
   readonly volumes?: readonly VolumeModel[];
   readonly tmpfs?: readonly string[];
   readonly secrets?: readonly FileReference[];
   readonly configs?: readonly FileReference[];
-  readonly user?: Interpolated<number>;
+  readonly user?: string;
   readonly working_dir?: string;
   readonly healthcheck?: HealthCheckModel;
-  readonly profiles?: readonly string[];
   readonly depends_on?: Readonly<Record<string, DependencyModel>>;
   readonly links?: readonly string[];
   readonly hostname?: string;
   readonly container_name?: string;
   readonly networks?: Readonly<Record<string, ServiceNetworkModel | null>>;
-  /** Entries of the form `host=address`. */
-  readonly extra_hosts?: readonly string[];
+  /** Entries of the form `host=address`. Early releases of Compose 2 print a mapping. */
+  readonly extra_hosts?: readonly string[] | Readonly<Record<string, string>>;
   readonly cap_add?: readonly string[];
-  readonly restart?: Interpolated<boolean>;
+  readonly restart?: string;
   readonly ulimits?: Readonly<Record<string, unknown>>;
   readonly stop_signal?: string;
-  readonly init?: Interpolated<boolean>;
-  readonly scale?: Interpolated<number>;
+  readonly init?: boolean;
+  readonly scale?: number;
   readonly deploy?: {
-    readonly replicas?: Interpolated<number>;
+    readonly replicas?: number;
     readonly restart_policy?: {
       readonly condition?: string;
-      readonly max_attempts?: Interpolated<number>;
+      readonly max_attempts?: number;
     };
   };
 }
@@ -77,17 +71,10 @@ export interface BuildModel extends Mapping {
   readonly target?: string;
 }
 
-/** An entry of `env_file`. */
-export interface EnvFileModel {
-  readonly path: string;
-  readonly required?: Interpolated<boolean>;
-  readonly format?: string;
-}
-
 /** An entry of `ports`. */
 export interface PortModel {
-  readonly target: Interpolated<number>;
-  readonly published?: Interpolated<number>;
+  readonly target: number;
+  readonly published?: number | string;
   readonly host_ip?: string;
   readonly protocol?: string;
 }
@@ -97,7 +84,7 @@ export interface VolumeModel extends Mapping {
   readonly type: string;
   readonly source?: string;
   readonly target: string;
-  readonly read_only?: Interpolated<boolean>;
+  readonly read_only?: boolean;
   readonly bind?: { readonly selinux?: string; readonly propagation?: string };
 }
 
@@ -118,24 +105,19 @@ export interface HealthCheckModel extends Mapping {
   readonly interval?: string;
   readonly timeout?: string;
   readonly start_period?: string;
-  readonly retries?: Interpolated<number>;
-  readonly disable?: Interpolated<boolean>;
+  readonly retries?: number;
+  readonly disable?: boolean;
 }
 
 /** An entry of `depends_on`. */
 export interface DependencyModel {
-  readonly condition?: string;
-  readonly required?: Interpolated<boolean>;
+  readonly condition?: 'service_started' | 'service_healthy' | 'service_completed_successfully';
+  readonly required?: boolean;
 }
 
 /** Tells a YAML mapping from a sequence or a scalar. */
 export function isMapping(value: unknown): value is Mapping {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** Reads a boolean, which Compose also accepts as a string in the spellings of YAML 1.1. */
-export function parseBoolean(value: Interpolated<boolean> | undefined, absent = false): boolean {
-  return value === undefined ? absent : /^(?:true|y|yes|on)$/i.test(String(value));
 }
 
 /** Transforms the values of a mapping. */

@@ -26,7 +26,6 @@ interface ComposeNode extends Companion {
 export function loadComposeProject(compose: ComposeNodes, directory: string): ComposeProject {
   const paths = [compose.file].flat().map((file) => resolve(directory, file));
   const { name: project, services, warnings } = readCompose(paths, compose.nodes);
-  expectNoCycle(services);
   const { ports = {} } = compose;
   for (const [name, port] of Object.entries(ports)) {
     if (compose.nodes.includes(name) && Number.isInteger(port) && port > 0 && port < 65_536)
@@ -62,11 +61,12 @@ export function loadComposeProject(compose: ComposeNodes, directory: string): Co
 }
 
 /** As in Compose, the service's name resolves to all replicas, and `project-service-N` to one. */
-function listReplicas({ name, replicas, container }: Service, project: string): Companion[] {
+function listReplicas({ name, replicas, container, ports }: Service, project: string): Companion[] {
   return Array.from({ length: replicas }, (_, index) => ({
     ...container,
     name: replicas === 1 ? name : `${name}-${index + 1}`,
     service: name,
+    declaredPorts: ports,
     aliases: [...(container.aliases ?? []), `${project}-${name}-${index + 1}`],
   }));
 }
@@ -85,19 +85,4 @@ function warnOfSharedVolumes(nodes: readonly Companion[]): string[] {
     if (names.length === 1) return [];
     return `the nodes ${names.join(', ')} all write to the volume ${volume}, as they do under Compose, and may overwrite each other's files`;
   });
-}
-
-function expectNoCycle(services: readonly Service[]): void {
-  const dependencies = new Map(services.map(({ name, container }) => [name, container.dependsOn]));
-  const verified = new Set<string>();
-  const visit = (name: string, dependents: readonly string[]): void => {
-    const path = [...dependents, name];
-    if (dependents.includes(name)) {
-      throw new Error(`expected no cycle in \`depends_on\`, got ${path.join(' -> ')}`);
-    }
-    if (verified.has(name)) return;
-    for (const { service } of dependencies.get(name) ?? []) visit(service, path);
-    verified.add(name);
-  };
-  for (const { name } of services) visit(name, []);
 }

@@ -3,15 +3,10 @@ import { BlockList, isIPv4 } from 'node:net';
 import type { StaticAddress } from '../../../core/system/container.ts';
 import { type ComposeModel, type ServiceModel, isMapping } from './model.ts';
 
-interface Project {
-  readonly model: ComposeModel;
-  readonly enabled: ReadonlySet<string>;
-}
-
 /** Returns the name of the network whose static addresses apply: the first in which a service has one. */
-export function findStaticNetwork({ model, enabled }: Project): string | undefined {
-  const names = [...enabled].flatMap((service) =>
-    Object.entries(model.services[service]?.networks ?? {}).flatMap(([name, network]) =>
+export function findStaticNetwork(model: ComposeModel): string | undefined {
+  const names = Object.values(model.services).flatMap((service) =>
+    Object.entries(service.networks ?? {}).flatMap(([name, network]) =>
       network?.ipv4_address === undefined ? [] : name,
     ),
   );
@@ -20,14 +15,14 @@ export function findStaticNetwork({ model, enabled }: Project): string | undefin
 
 export function findStaticAddress(
   service: ServiceModel,
-  project: Project,
+  model: ComposeModel,
 ): StaticAddress | undefined {
-  const network = findStaticNetwork(project) ?? '';
+  const network = findStaticNetwork(model) ?? '';
   const address = service.networks?.[network]?.ipv4_address;
   if (address === undefined) return undefined;
   if (!isIPv4(address))
     throw new Error(`expected an IPv4 address in \`ipv4_address\`, got "${address}"`);
-  const { ipam } = project.model.networks[network] ?? {};
+  const { ipam } = model.networks[network] ?? {};
   const pools = isMapping(ipam) && Array.isArray(ipam.config) ? ipam.config.filter(isMapping) : [];
   // The file does not have the subnet of an external network.
   if (pools.length === 0)

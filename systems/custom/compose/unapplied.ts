@@ -48,7 +48,7 @@ const reasons: Readonly<Record<string, string>> = {
  * mount that reaches the host itself.
  */
 export function listWarnings(project: ProjectContext): readonly string[] {
-  const services = [...project.enabled]
+  const services = Object.keys(project.model.services)
     .sort()
     .map((name) => ({ name, service: project.model.services[name] ?? {} }));
   const networkSets = new Set(
@@ -75,7 +75,7 @@ export function listWarnings(project: ProjectContext): readonly string[] {
 }
 
 function listUnappliedKeys(service: ServiceModel, project: ProjectContext): readonly string[] {
-  const { model, enabled } = project;
+  const { model } = project;
   const { volumes = [], depends_on: dependencies = {}, cap_add: capabilities = [] } = service;
   const networks = service.networks ?? { default: null };
   const serviceKeys = [
@@ -93,12 +93,12 @@ function listUnappliedKeys(service: ServiceModel, project: ProjectContext): read
     ),
     ...listOtherKeys('healthcheck.', service.healthcheck, applied.healthcheck),
     ...Object.entries(dependencies).flatMap(([name, dependency]) =>
-      enabled.has(name)
+      Object.hasOwn(model.services, name)
         ? listOtherKeys(`depends_on.${name}.`, dependency, applied.dependency)
         : [`depends_on.${name}`],
     ),
     ...Object.entries(networks).flatMap(([name, network]) => {
-      const known = name === findStaticNetwork(project) ? appliedIfStatic : applied;
+      const known = name === findStaticNetwork(model) ? appliedIfStatic : applied;
       return [
         ...listOtherKeys(`networks.${name}.`, network, known.network),
         ...listOtherKeys(`networks.${name}.`, model.networks[name], known.definition),

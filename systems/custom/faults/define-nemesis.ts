@@ -1,4 +1,3 @@
-import { fieldAliases, resolveAliases } from '../../../core/options/aliases.ts';
 import type { WorldName } from '../../../core/cluster/cluster.ts';
 import { type Shape, assertShape, shapes } from '../../../core/options/definitions.ts';
 import type { FaultCluster } from '../../../core/faults/fault-cluster.ts';
@@ -35,8 +34,6 @@ export interface NemesisDefinition {
    * time. Default: the fault applies to the cluster and has no target nodes.
    */
   readonly targets?: NodeChoice | readonly NodeChoice[];
-  /** @internal The former name of `targets`. */
-  readonly strikes?: NodeChoice | readonly NodeChoice[];
   /**
    * The actions that it needs: `kill`, `pause`, `wipe`, `files`, `exec`, `cut` or `impair`. dtest
    * prepares the cluster for them, or refuses the run. Default: none.
@@ -65,9 +62,7 @@ const nodeAbilities: readonly FaultAbility[] = ['kill', 'pause', 'wipe', 'files'
  * Defines a custom fault, for `nemeses` in `defineSystem` and `--nemesis NAME`. Throws if the
  * definition is invalid.
  */
-export function defineNemesis(declared: NemesisDefinition): Nemesis {
-  const given: unknown = declared;
-  const definition = isObject(given) ? resolveAliases(declared, fieldAliases.nemesis) : declared;
+export function defineNemesis(definition: NemesisDefinition): Nemesis {
   validateDefinition(definition);
   const { name, summary, targets, uses = [], effects, inject, heal } = definition;
   const injections = new WeakMap<Fault, Injection>();
@@ -204,12 +199,12 @@ const started: readonly WorldName[] = ['local', 'docker', 'kubernetes'];
 
 /** For each ability, the worlds that have it, and a bundled fault that needs the same of a system. */
 const support: Readonly<Record<FaultAbility, { worlds: readonly WorldName[]; like?: string }>> = {
-  kill: { worlds: [...started, 'there', 'sim'], like: 'kill' },
-  pause: { worlds: [...started, 'there', 'sim'], like: 'pause' },
+  kill: { worlds: [...started, 'existing', 'sim'], like: 'kill' },
+  pause: { worlds: [...started, 'existing', 'sim'], like: 'pause' },
   wipe: { worlds: ['local', 'docker', 'sim'] },
   files: { worlds: ['local', 'docker'] },
   exec: { worlds: started },
-  cut: { worlds: [...started, 'there', 'sim'], like: 'partition' },
+  cut: { worlds: [...started, 'existing', 'sim'], like: 'partition' },
   impair: { worlds: started, like: 'congestion' },
 };
 
@@ -239,7 +234,7 @@ function explainUnsupported(uses: readonly FaultAbility[], cluster: FaultCluster
 
 /** An existing cluster must be healed soon. Elsewhere, a node may take minutes to start. */
 function getHookTimeoutMs({ world }: FaultCluster): number {
-  return world === 'there' ? 60_000 : 300_000;
+  return world === 'existing' ? 60_000 : 300_000;
 }
 
 interface HookOptions {

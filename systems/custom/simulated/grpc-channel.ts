@@ -32,7 +32,7 @@ export async function openSocketChannel(
     isUsable: () => connection.isUsable(),
     close: () => void socket.destroy(),
     async call({ method, message, metadata }, signal) {
-      const { path, requestSerialize, responseDeserialize } = findMethod(
+      const { path, requestSerialize, responseDeserialize, responseStream } = findMethod(
         service,
         method,
       ) as MethodDescriptor;
@@ -58,12 +58,26 @@ export async function openSocketChannel(
           );
         if (status !== 'OK')
           return { status, body: {}, text: unescape(headers['grpc-message'] ?? ''), headers };
-        if (body[0] !== 0 || body.readUInt32BE(1) !== body.length - prefixBytes)
-          return new Error('expected exactly one uncompressed message with the status OK');
-        return { answer: responseDeserialize(body.subarray(prefixBytes)) };
+        const messages = splitMessages(body).map((each) => responseDeserialize(each));
+        if (responseStream) return { answer: messages };
+        if (messages.length === 1) return { answer: messages[0] };
+        return new Error(`expected one message with the status OK, got ${messages.length}`);
       } catch (error) {
         return error as Error;
       }
     },
   };
+}
+
+function splitMessages(body: Buffer): readonly Buffer[] {
+  const messages: Buffer[] = [];
+  for (let start = 0; start < body.length;) {
+    const hasPrefix = body[start] === 0 && start + prefixBytes <= body.length;
+    const end = hasPrefix ? start + prefixBytes + body.readUInt32BE(start + 1) : Infinity;
+    if (end > body.length)
+      throw new Error('expected whole, uncompressed messages with the status OK');
+    messages.push(body.subarray(start + prefixBytes, end));
+    start = end;
+  }
+  return messages;
 }

@@ -1,109 +1,95 @@
-// Reads a response of HTTP/1 (RFC 9112). Its test compares it with `node:http`.
+// Collects a response of HTTP/1 (RFC 9112). Its test compares it with `node:http`.
+import { type BodyLength, HttpScanner } from '../../../core/wire/http-scanner.ts';
 import type { HttpResponse } from '../clients/http-reply.ts';
-
-type Head = Pick<HttpResponse, 'status' | 'headers'> & { readonly isPersistent: boolean };
+import { ResponseTooLarge, maxResponseBytes } from '../response-limit.ts';
 
 const statusLine = /^HTTP\/1\.([01]) (\d{3})(?: .*)?$/;
 const fieldLine = /^([\w!#$%&'*+.^`|~-]+):[ \t]*(.*?)[ \t]*$/;
-const chunkLine = /^([\da-f]+)(?:;.*)?$/i;
-const maxLineLength = 1 << 16;
 
 /** It throws at anything that it does not understand. */
 export class ResponseReader {
   /** Whether the connection can take another request after the response. */
   isReusable = false;
-  /** One character for each byte. */
-  #input = '';
-  #hasEnded = false;
-  readonly #steps: Generator<void, HttpResponse>;
+  readonly #method: string;
+  readonly #scanner = new HttpScanner(statusLine);
+  readonly #body: Buffer[] = [];
+  #receivedBytes = 0;
+  #status = 0;
+  #headers: Record<string, string> = {};
+  #bodyLength: BodyLength = 0;
 
   constructor(method: string) {
-    this.#steps = this.#readResponse(method);
+    this.#method = method;
   }
 
   /** Takes more bytes, or null at the end of the connection. Returns the response once it is complete. */
   read(bytes: Uint8Array | null): HttpResponse | undefined {
-    if (bytes === null) this.#hasEnded = true;
-    else
-      this.#input += Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
-    const step = this.#steps.next();
-    return step.done === true ? step.value : undefined;
-  }
-
-  *#readResponse(method: string): Generator<void, HttpResponse> {
-    let head = yield* this.#readHead();
-    while (head.status < 200) head = yield* this.#readHead();
-    const { status, headers, isPersistent } = head;
-    const hasBody = method !== 'HEAD' && status !== 204 && status !== 304;
-    const body = hasBody ? yield* this.#readBody(head) : '';
-    this.isReusable = isPersistent && !this.#hasEnded && this.#input === '';
-    const text = Buffer.from(body, 'latin1').toString();
-    return { kind: 'answer', status, headers, text, isCloseDelimited: this.#hasEnded };
-  }
-
-  *#readHead(): Generator<void, Head> {
-    const [, minor, status] = parseLine(yield* this.#readLine(), statusLine, 'a status line');
-    const headers = yield* this.#readFields();
-    const connection = headers.connection?.toLowerCase() ?? '';
-    const isPersistent =
-      minor === '1' ? !connection.includes('close') : connection.includes('keep-alive');
-    return { status: Number(status), headers, isPersistent };
-  }
-
-  *#readFields(): Generator<void, Record<string, string>> {
-    const fields: Record<string, string> = {};
-    for (let line = yield* this.#readLine(); line !== ''; line = yield* this.#readLine()) {
-      const [, given = '', value = ''] = parseLine(line, fieldLine, 'a header');
-      const name = given.toLowerCase();
-      fields[name] = Object.hasOwn(fields, name) ? `${String(fields[name])}, ${value}` : value;
-    }
-    return fields;
-  }
-
-  *#readBody({ headers }: Head): Generator<void, string> {
-    const { 'content-length': length, 'transfer-encoding': encoding } = headers;
-    if (length !== undefined) {
-      if (encoding !== undefined)
-        throw new Error('expected Content-Length or Transfer-Encoding, got both');
-      return yield* this.#take(Number(parseLine(length, /^\d+$/, 'a length')[0]));
-    }
-    if (/chunked$/i.test(encoding ?? '')) return yield* this.#readChunks();
-    while (!this.#hasEnded) yield;
-    return this.#input;
-  }
-
-  *#readChunks(): Generator<void, string> {
-    for (let body = ''; ;) {
-      const [, digits = ''] = parseLine(yield* this.#readLine(), chunkLine, 'the size of a chunk');
-      const length = Number.parseInt(digits, 16);
-      if (length === 0) {
-        yield* this.#readFields();
-        return body;
+    if (bytes === null) return this.#bodyLength === 'unlimited' ? this.#toResponse() : undefined;
+    this.#receivedBytes += bytes.length;
+    if (this.#receivedBytes > maxResponseBytes) throw new ResponseTooLarge();
+    const data = Buffer.from(bytes);
+    const scanner = this.#scanner;
+    for (let at = 0; at < data.length;) {
+      const end = scanner.scan(data, at);
+      if (scanner.wasInBody) this.#body.push(data.subarray(at, end));
+      if (scanner.milestone === 'head') this.#beginBody();
+      if (scanner.milestone === 'malformed' || scanner.hasBareNewline) {
+        const got = JSON.stringify(data.toString('latin1', at, end).trimEnd());
+        throw new Error(`expected a response of HTTP, got ${got}`);
       }
-      body += yield* this.#take(length);
-      parseLine(yield* this.#readLine(), /^$/, 'the end of a chunk');
+      if (scanner.milestone === 'end' && this.#status >= 200) {
+        this.isReusable = this.#isPersistent() && end === data.length;
+        return this.#toResponse();
+      }
+      at = end;
     }
+    return undefined;
   }
 
-  *#readLine(): Generator<void, string> {
-    while (!this.#input.includes('\n') && this.#input.length < maxLineLength) yield;
-    const end = this.#input.indexOf('\n') - 1;
-    if (this.#input[end] !== '\r') throw new Error('expected a line of HTTP that ends with CRLF');
-    const line = this.#input.slice(0, end);
-    this.#input = this.#input.slice(end + 2);
-    return line;
+  #beginBody(): void {
+    const status = Number(this.#scanner.start[1]);
+    this.#status = status;
+    this.#headers = parseHeaders(this.#scanner.headerLines);
+    const hasBody = this.#method !== 'HEAD' && status >= 200 && status !== 204 && status !== 304;
+    if (hasBody) assertOneLength(this.#headers);
+    this.#bodyLength = hasBody ? (this.#scanner.getBodyLength() ?? 'unlimited') : 0;
+    this.#scanner.beginBody(this.#bodyLength);
   }
 
-  *#take(length: number): Generator<void, string> {
-    while (this.#input.length < length) yield;
-    const taken = this.#input.slice(0, length);
-    this.#input = this.#input.slice(length);
-    return taken;
+  #isPersistent(): boolean {
+    const [minorVersion] = this.#scanner.start;
+    const connection = this.#headers.connection?.toLowerCase() ?? '';
+    return minorVersion === '1' ? !connection.includes('close') : connection.includes('keep-alive');
+  }
+
+  #toResponse(): HttpResponse {
+    return {
+      kind: 'answer',
+      status: this.#status,
+      headers: this.#headers,
+      text: Buffer.concat(this.#body).toString(),
+      isCloseDelimited: this.#bodyLength === 'unlimited',
+    };
   }
 }
 
-function parseLine(line: string, pattern: RegExp, expected: string): RegExpExecArray {
-  const match = pattern.exec(line);
-  if (match === null) throw new Error(`expected ${expected} of HTTP, got ${JSON.stringify(line)}`);
-  return match;
+/** Joins the values of a repeated header. */
+function parseHeaders(lines: readonly string[]): Record<string, string> {
+  const headers: Record<string, string> = {};
+  for (const line of lines) {
+    const [, given, value = ''] = fieldLine.exec(line) ?? [];
+    if (given === undefined)
+      throw new Error(`expected a header of HTTP, got ${JSON.stringify(line)}`);
+    const name = given.toLowerCase();
+    headers[name] = Object.hasOwn(headers, name) ? `${String(headers[name])}, ${value}` : value;
+  }
+  return headers;
+}
+
+function assertOneLength(headers: Readonly<Record<string, string>>): void {
+  const { 'content-length': length, 'transfer-encoding': encoding } = headers;
+  if (length === undefined) return;
+  if (encoding !== undefined)
+    throw new Error('expected Content-Length or Transfer-Encoding, got both');
+  if (!/^\d+$/.test(length)) throw new Error(`expected a length of HTTP, got "${length}"`);
 }

@@ -20,6 +20,7 @@ const responses = [
   'HTTP/1.1 200 OK\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n',
   'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n12\r\n0\r\n\r\n',
   'HTTP/1.1 200 OK\r\nno colon\r\n\r\n',
+  'HTTP/1.1 200 OK\r\nX-A: Mixed Case\r\nContent-Length: 0\r\n\r\n',
   '-ERR unknown command\r\n',
 ];
 

@@ -1,16 +1,20 @@
-// As much of an HTTP/2 client (RFC 9113) as unary gRPC calls need. `node:http2` cannot be used,
+// As much of an HTTP/2 client (RFC 9113) as gRPC calls need. `node:http2` cannot be used,
 // because it schedules its writes on the real event loop.
 import type { Duplex } from 'node:stream';
-import hpack from 'hpack.js';
+import { createHeaderDecoder, encodeHeaders } from '../../header-blocks.ts';
+import { ResponseTooLarge, maxResponseBytes } from '../response-limit.ts';
 
 export interface Http2Response {
   /** With the trailers. */
   readonly headers: Record<string, string>;
-  body: Buffer;
+  readonly body: Buffer;
 }
 
-interface Stream extends Http2Response, PromiseWithResolvers<Http2Response> {
+interface Stream extends PromiseWithResolvers<Http2Response> {
   readonly id: number;
+  readonly headers: Record<string, string>;
+  readonly parts: Buffer[];
+  bodyBytes: number;
   unsent: Buffer;
   /** The window of the stream, less its initial size. */
   credit: number;
@@ -38,7 +42,8 @@ const empty = Buffer.alloc(0);
 /** A connection with one request at a time. Any error ends it. */
 export class Http2Connection {
   readonly #socket: Duplex;
-  readonly #decompressor = hpack.decompressor.create({ table: { maxSize: 4096 } });
+  readonly #decodeHeaders = createHeaderDecoder();
+  readonly #headerFragments: Buffer[] = [];
   #input = empty;
   #stream: Stream | undefined;
   #window = defaultWindowBytes;
@@ -77,7 +82,8 @@ export class Http2Connection {
       ...Promise.withResolvers(),
       id,
       headers: {},
-      body: empty,
+      parts: [],
+      bodyBytes: 0,
       unsent: body,
       credit: 0,
       pings: 0,
@@ -143,13 +149,13 @@ export class Http2Connection {
     switch (type) {
       case frames.data:
         this.#replenish(id, payload.length);
-        if (stream !== undefined) stream.body = Buffer.concat([stream.body, content]);
-        if (flag & flags.endStream) stream?.resolve(stream);
+        if (stream !== undefined) appendToBody(stream, content);
+        if (flag & flags.endStream) finishStream(stream);
         return;
       case frames.headers:
       case frames.continuation:
         if (type === frames.headers) this.#areTrailers = (flag & flags.endStream) !== 0;
-        this.#decompressor.write(content.subarray(flag & flags.priority ? 5 : 0));
+        this.#headerFragments.push(content.subarray(flag & flags.priority ? 5 : 0));
         if (flag & flags.endHeaders) this.#finishHeaders(stream);
         return;
       case frames.reset:
@@ -194,29 +200,19 @@ export class Http2Connection {
   }
 
   #finishHeaders(stream: Stream | undefined): void {
-    this.#decompressor.execute();
-    for (;;) {
-      const field = this.#decompressor.read() as Record<'name' | 'value', string> | null;
-      if (field === null) break;
-      if (stream !== undefined) stream.headers[field.name] = field.value;
-    }
-    if (this.#areTrailers) stream?.resolve(stream);
+    // Decode even if the call has ended, because later blocks may refer to this one.
+    const headers = this.#decodeHeaders(Buffer.concat(this.#headerFragments.splice(0)));
+    if (stream !== undefined) Object.assign(stream.headers, headers);
+    if (this.#areTrailers) finishStream(stream);
   }
 }
 
-/** Encodes each field as a literal without indexing (RFC 7541, 6.2.2). */
-function encodeHeaders(headers: Readonly<Record<string, string>>): Buffer {
-  const fields = Object.entries(headers).map(
-    ([name, value]) => `\0${encodeString(name.toLowerCase())}${encodeString(value)}`,
-  );
-  return Buffer.from(fields.join(''), 'latin1');
+function appendToBody(stream: Stream, content: Buffer): void {
+  stream.bodyBytes += content.length;
+  if (stream.bodyBytes > maxResponseBytes) throw new ResponseTooLarge();
+  stream.parts.push(content);
 }
 
-/** The length comes first, in groups of seven bits (RFC 7541, 5.1). */
-function encodeString(text: string): string {
-  const length = [Math.min(text.length, 127)];
-  let rest = text.length - 127;
-  for (; rest >= 128; rest >>= 7) length.push(128 + (rest % 128));
-  if (rest >= 0) length.push(rest);
-  return String.fromCharCode(...length) + text;
+function finishStream(stream: Stream | undefined): void {
+  stream?.resolve({ headers: stream.headers, body: Buffer.concat(stream.parts) });
 }

@@ -1,7 +1,7 @@
-import type { Clock } from '../../../core/time/clock.ts';
+import { type Clock, withSleep } from '../../../core/time/clock.ts';
 
 /** A clock whose timers fire only when the test says so. */
-export interface ManualClock extends Pick<Clock, 'after'> {
+export interface ManualClock extends Clock {
   /** Fires all pending timers. */
   fireTimers(): void;
 }
@@ -11,11 +11,15 @@ export interface ManualClock extends Pick<Clock, 'after'> {
  */
 export function createManualClock(): ManualClock {
   const waiting = new Set<() => void>();
-  return {
+  const clock = withSleep({
+    nowNs: () => 0,
     after(_, act) {
       waiting.add(act);
       return () => void waiting.delete(act);
     },
+  });
+  return {
+    ...clock,
     fireTimers() {
       for (const act of [...waiting]) {
         waiting.delete(act);

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { json } from 'node:stream/consumers';
+import { json, text } from 'node:stream/consumers';
 import type { Target } from '../../custom/peer.ts';
 
 type Member = Pick<Target, 'url' | 'signal'>;
@@ -24,7 +24,6 @@ export interface GatewayResponse {
   readonly responses?: readonly { readonly response_range?: Pick<GatewayResponse, 'kvs'> }[];
   readonly deleted?: string;
   readonly ID?: string;
-  readonly error?: unknown;
   /** One message of a streaming response. */
   readonly result?: {
     readonly TTL?: string;
@@ -45,11 +44,15 @@ export async function callGateway(
   body: object,
 ): Promise<GatewayResponse> {
   const answer = (await json(await post(member, method, body))) as GatewayResponse;
-  if (answer.error !== undefined) throw new Error(`${method}: ${JSON.stringify(answer.error)}`);
-  return answer;
+  // A method that returns a stream can report an error after its status.
+  if ('header' in answer || 'result' in answer) return answer;
+  throw new Error(`${method}: expected a result, got ${JSON.stringify(answer)}`);
 }
 
-/** Posts a JSON request to etcd's v3 HTTP gateway, and returns the response stream. */
+/**
+ * Posts a JSON request to etcd's v3 HTTP gateway, and returns the response stream. Rejects unless
+ * the status is 200: the body of an error differs between releases, and may look like an empty result.
+ */
 export async function post(
   { url, signal }: Member,
   method: string,
@@ -59,7 +62,8 @@ export async function post(
   // Errors after the headers are delivered to the reader of the body.
   sent.on('error', () => undefined);
   const [response] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage];
-  return response;
+  if (response.statusCode === 200) return response;
+  throw new Error(`${method}: ${String(response.statusCode)} ${await text(response)}`);
 }
 
 export function toBase64(text: string): string {

@@ -30,12 +30,10 @@ const settings = [
   }),
 ] as const;
 
-/**
- * etcd 3.4 as packaged in Debian 12, through its gRPC API. Later 3.x versions have the same API.
- */
+/** etcd 3.4 or newer, through its gRPC API. */
 export const etcd: System = {
   name: 'etcd',
-  summary: 'etcd 3.4, a key-value store on Raft, through its gRPC API.',
+  summary: 'etcd, a key-value store on Raft, through its gRPC API.',
   driver: {
     operations: operationNames,
     connect: (node, { timeoutMs, clock, settings: chosen }) =>

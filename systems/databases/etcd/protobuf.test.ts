@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytesField, message, numberField, readMessage } from './protobuf.ts';
 
@@ -13,11 +13,11 @@ describe('a message in the wire format', () => {
     expect(hex(message())).toBe('');
   });
 
-  it('round-trips', () => {
+  it('round-trips', async () => {
     const field = fc.integer({ min: 1, max: 2 ** 20 });
     const number = fc.tuple(field, fc.nat(Number.MAX_SAFE_INTEGER));
     const text = fc.tuple(field, fc.uint8Array({ maxLength: 300 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(number, text)), (fields) => {
         const written = fields.map(([at, value]) =>
           typeof value === 'number' ? numberField(at, value) : bytesField(at, value),

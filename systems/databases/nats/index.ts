@@ -21,6 +21,7 @@ export const nats = defineSystem<JetStream>({
   files: (node) => ({ 'nats.conf': buildConfig(node) }),
   leader: async ({ host, ports, signal }) => {
     const answer = await fetch(`http://${host}:${ports.http}/jsz`, { signal });
+    if (!answer.ok) throw new Error(`${answer.status} ${await answer.text()}`);
     const { meta_cluster: cluster } = (await answer.json()) as JetStreamInfo;
     return cluster?.leader;
   },

@@ -35,7 +35,8 @@ export const rabbitmq = defineSystem<Rabbitmq>({
   name: 'rabbitmq',
   // A node that starts while its peers are unreachable gives up after a while.
   expectedExits: ['timeout_waiting_for_tables'],
-  summary: 'RabbitMQ 3.10: quorum queues, or classic queues that are mirrored to all nodes.',
+  summary:
+    'RabbitMQ: quorum queues, or before version 4 classic queues that are mirrored to all nodes.',
   image: 'rabbitmq:3.10',
   packages: ['rabbitmq-server'],
   sharesAddresses: true,

@@ -6,13 +6,15 @@ import { user } from './queues.ts';
  * share one, and a fault on one node would take it away from all. So each node runs a separate one,
  * and registers its peers there while it runs.
  *
- * The wrapper on the default PATH changes the user and directory, so this calls the underlying
- * script, which execs the server.
+ * The wrapper of a system package changes the user and directory, so this calls the underlying
+ * script, which execs the server. Any other server on PATH comes first.
  */
 const start = `
 cd "$HOME" || exit
 chmod 600 .erlang.cookie
-PATH=/usr/lib/rabbitmq/bin:$PATH
+case $(command -v rabbitmq-server) in
+  '' | /usr/sbin/* | /usr/bin/* | /sbin/* | /bin/*) PATH=/usr/lib/rabbitmq/bin:$PATH ;;
+esac
 hash epmd rabbitmq-server || exit
 epmd &
 until epmd -names >/dev/null 2>&1; do sleep 0.1; done
@@ -89,11 +91,13 @@ export function rabbitmqFiles({
   {log, [{categories, [{connection, [{level, error}]}]}]}
 ]}].
 `;
+  // RabbitMQ 4 has no mirrored queues, and does not start with their policy.
+  const policies = settings.queues === 'mirrored' ? [mirroringPolicy] : [];
   return {
     '.erlang.cookie': 'dtest',
     plugins: '[].\n',
     'rabbitmq.config': config,
-    'definitions.json': JSON.stringify(definitions),
+    'definitions.json': JSON.stringify({ ...definitions, policies }),
   };
 }
 
@@ -101,14 +105,13 @@ const definitions = {
   vhosts: [{ name: '/' }],
   users: [{ name: user, password: user, tags: '' }],
   permissions: [{ user, vhost: '/', configure: '.*', write: '.*', read: '.*' }],
-  policies: [
-    {
-      name: 'mirrored',
-      vhost: '/',
-      pattern: '^mirrored-',
-      'apply-to': 'queues',
-      priority: 0,
-      definition: { 'ha-mode': 'all', 'ha-sync-mode': 'automatic' },
-    },
-  ],
+};
+
+const mirroringPolicy = {
+  name: 'mirrored',
+  vhost: '/',
+  pattern: '^mirrored-',
+  'apply-to': 'queues',
+  priority: 0,
+  definition: { 'ha-mode': 'all', 'ha-sync-mode': 'automatic' },
 };

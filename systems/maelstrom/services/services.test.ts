@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import { evaluateRequest } from './key-value.ts';
@@ -79,11 +79,11 @@ describe('seq-kv', () => {
     fc.record({ type: fc.constant('cas'), key: keys, from: values, to: values }),
   );
 
-  it('agrees with the reference implementation', () => {
+  it('agrees with the reference implementation', async () => {
     const asked = fc.array(fc.tuple(fc.constantFrom('n1', 'n2', 'n3'), request), {
       maxLength: 200,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), asked, (seed, requests) => {
         const store = sequentialStore(rngOf(seed));
         const slow = slowSequential(seed);

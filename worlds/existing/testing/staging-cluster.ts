@@ -98,7 +98,7 @@ async function call(hook, name = '') {
 
 export default {
   name: 'staging',
-  at: ${JSON.stringify(at)},
+  addresses: ${JSON.stringify(at)},
   kill: ({ name }) => call('kill', name),
   start: ({ name }) => call('start', name),
   pause: ({ name }) => call('pause', name),

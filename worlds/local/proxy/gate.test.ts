@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createGate, holdLimitBytes } from './gate.ts';
 import type { Segment, Sink } from './stage.ts';
@@ -39,8 +39,8 @@ const command = fc.oneof(
 );
 
 describe('a gate', () => {
-  it('passes nothing while cut, and never loses or reorders data', () => {
-    fc.assert(
+  it('passes nothing while cut, and never loses or reorders data', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
         const { gate, sink, state, heal } = createTestGate(false);
         let sent = 0;

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/failure.ts';
-import { hasHost } from '../../../core/host/handover.ts';
+import { hasHost } from '../../../core/host/host-exchange.ts';
 import { runGo } from '../../../core/host/go-command.ts';
 import type { GoPackage } from '../../../core/system/system.ts';
 import type { Debugger } from '../trace.ts';

@@ -1,4 +1,5 @@
 import { alignDown, alignUp, hasFlag, openFlags } from './abi.ts';
+import { AddressRanges } from './address-ranges.ts';
 import type { Disk } from './disk/disk.ts';
 import { errors, refuse } from './errors.ts';
 import { outOfSpace } from './files/content.ts';
@@ -32,9 +33,6 @@ export interface Mapping {
 }
 
 const sigbus = 7;
-/** Far from the mappings that a guest makes for itself. */
-const firstAddress = 2 ** 45;
-const placementBytes = 1 << 21;
 
 /**
  * The mappings of one process, at addresses that are the same in every run. As in Linux, a shared page
@@ -48,7 +46,8 @@ export class AddressSpace {
   readonly #cleaned = new Set<RegularFile>();
   /** Some of their pages are writable. */
   readonly #dirty = new Set<RegularFile>();
-  #nextAddress = firstAddress;
+  /** Also those of mappings without a file. */
+  #ranges = new AddressRanges();
 
   constructor(memory: GuestMemory, disk: Disk) {
     this.#memory = memory;
@@ -59,7 +58,7 @@ export class AddressSpace {
   /** Takes over the mappings of the process from which this one was forked. */
   inherit(parent: AddressSpace): void {
     this.#replace([0, 0], parent.#mappings);
-    this.#nextAddress = parent.#nextAddress;
+    this.#ranges = parent.#ranges.copy();
     for (const file of parent.#dirty) this.#cleaned.add(file);
   }
 
@@ -105,6 +104,7 @@ export class AddressSpace {
     if (opened !== undefined) memory.execute('close', fd);
     if (from < 0) return from;
     const to = this.#alignUp(from + length);
+    this.#ranges.take(from, to);
     this.#replace(
       [from, length],
       opened ? [{ from, to, base: from - offset, opened, protection, isShared }] : [],
@@ -112,7 +112,14 @@ export class AddressSpace {
     return from;
   }
 
-  unmap(span: Span): number {
+  unmap([address, length]: Span): number {
+    const result = this.prepareOverwrite([address, length]);
+    if (result === 0) this.#ranges.release(address, this.#alignUp(address + length));
+    return result;
+  }
+
+  /** Removes the mappings of a span, but keeps its addresses for one that the caller makes. */
+  prepareOverwrite(span: Span): number {
     const result = this.#execute('munmap', ...span);
     if (result === 0) this.#replace(span, []);
     return result;
@@ -134,7 +141,10 @@ export class AddressSpace {
             this.#place(length),
           )
         : this.#memory.execute('mremap', address, oldLength, length, 0);
-    if (from >= 0 && old !== undefined)
+    if (from < 0) return from;
+    this.#ranges.release(address, this.#alignUp(address + oldLength));
+    this.#ranges.take(from, this.#alignUp(from + length));
+    if (old !== undefined)
       this.#replace(
         [address, oldLength],
         [{ ...old, from, to: this.#alignUp(from + length), base: old.base + from - address }],
@@ -227,9 +237,9 @@ export class AddressSpace {
   }
 
   #place(length: number): number {
-    const address = this.#nextAddress;
-    this.#nextAddress += alignUp(Math.max(0, length) + 1, placementBytes);
-    return address;
+    return (
+      this.#ranges.findFree(length) ?? refuse('more than 31 TiB of shared mappings in one process')
+    );
   }
 
   #alignUp(address: number): number {

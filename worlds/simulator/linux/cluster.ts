@@ -72,24 +72,23 @@ export async function startLinuxCluster(
   return {
     world: 'sim',
     nodes: machines,
-    network: {
-      ...createNetworkControl(network, nodes.length),
-      hold,
-      setExtraDelay: network.setExtraDelay,
-      haveCommunicated: created.haveCommunicated,
-    },
+    network: { ...createNetworkControl(network, nodes.length), hold },
     ...createAmbushControl(ambushes, machines),
     ...handovers.createControl(machines),
     facts: { ...describeEnvironment(conditions), ...guests.facts },
-    collectFacts: () => collectFacts(guests, created, ambushes),
-    interruptedStart,
-    setFaultAlone: (isAlone) => allowSlowStops(machines, isAlone),
-    markReady() {
-      ambushes.calls.kinds.markReady();
-      if (conditions.isStartSaved === true) for (const machine of machines) machine.saveFiles();
+    programs: {
+      collectFacts: () => collectFacts(guests, created, ambushes),
+      interruptedStart,
+      setFaultAlone: (isAlone) => allowSlowStops(machines, isAlone),
+      markReady() {
+        ambushes.calls.kinds.markReady();
+        if (conditions.isStartSaved === true) for (const machine of machines) machine.saveFiles();
+      },
+      listRealFiles: () => created.listRealFiles(),
+      listEvents: () => created.recentEvents.list(),
+      setExtraDelay: network.setExtraDelay,
+      haveCommunicated: created.haveCommunicated,
     },
-    listRealFiles: () => created.listRealFiles(),
-    listMachineEvents: () => created.recentEvents.list(),
     calm() {
       network.calm();
       for (const { slowParts } of machines) slowParts.isCalm = true;

@@ -25,7 +25,7 @@ export function createDiskDelays(options: DiskDelayOptions): DiskDelays {
   const drawStallMs = createStalls(time, conditions.goroutines, rng.split('stalls'));
   return {
     drawSyncMs() {
-      const { slowMs } = storage.files.disk.fault;
+      const { slowMs } = storage.files.disk.faults.current;
       if (slowMs > 0) storage.tally.slowCalls++;
       return sampleMs(conditions.disk.syncMs, rng) + slowMs + slowParts.drawHoldMs('sync');
     },

@@ -154,7 +154,7 @@ export class LinuxMachine
     if (this.#process !== undefined) return;
     const { time, host, guest, conditions, launcher, prepareStart, onOutput } = this.#options;
     host.hasPower = true;
-    this.#storage.files.disk.repeatFault();
+    this.#storage.files.disk.faults.repeat();
     const rng = this.#options.rng.split(`life ${this.#incarnations.all.length}`);
     this.note('started', 'start');
     const incarnation = this.#incarnations.begin();
@@ -252,7 +252,7 @@ export class LinuxMachine
   }
 
   setDiskFault(fault: DiskFault): Promise<void> {
-    this.#storage.files.disk.fault = fault;
+    this.#storage.files.disk.faults.current = fault;
     return Promise.resolve();
   }
 

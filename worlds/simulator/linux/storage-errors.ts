@@ -45,7 +45,7 @@ export class StorageErrors {
   /** Acts as a supervisor while the disk fault has an error left for the recovery. */
   restartAfterExit(): void {
     const { storage, boot } = this.#machine;
-    if (storage.files.disk.hasErrorForRestart()) boot();
+    if (storage.files.disk.faults.hasErrorForRestart()) boot();
   }
 
   /**
@@ -55,9 +55,10 @@ export class StorageErrors {
   #killAfterFailedSync(incarnation: IncarnationState, rng: Rng): void {
     const { time, storage, isRunning, admit, kill, boot } = this.#machine;
     const { disk } = storage.files;
-    if (disk.fault.mayKill !== true || !disk.hasErrorForRestart()) return;
+    if (disk.faults.current.mayKill !== true || !disk.faults.hasErrorForRestart()) return;
     time.after(1e6 * sampleMs(afterFailedSyncMs, rng), () => {
-      if (!isRunning(incarnation) || incarnation.isStopping || !disk.hasErrorForRestart()) return;
+      if (!isRunning(incarnation) || incarnation.isStopping || !disk.faults.hasErrorForRestart())
+        return;
       const how = 'killed (it has outlived a failed sync)';
       if (!admit(how)) return;
       kill(how);

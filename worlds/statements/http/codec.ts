@@ -1,4 +1,5 @@
 import { everything } from '../../../core/system/statement.ts';
+import { type BodyLength, HttpScanner } from '../../../core/wire/http-scanner.ts';
 import {
   Codec,
   type Failures,
@@ -14,7 +15,6 @@ import {
   maxTextLength,
   removeIdentifiers,
 } from '../text.ts';
-import { type BodyLength, MessageScanner } from './message-scanner.ts';
 
 const requestLine = /^([\w!#$%&'*+.^`|~-]+) (\S+) HTTP\/1\.[01]$/;
 const statusLine = /^HTTP\/1\.[01] (\d{3})(?: (.*))?$/;
@@ -26,8 +26,8 @@ const malformed = 'the connection does not follow HTTP/1.1';
 
 /** Statements leave out the headers that may hold credentials. */
 export class HttpCodec extends Codec {
-  readonly #requests = new MessageScanner(requestLine);
-  readonly #replies = new MessageScanner(statusLine);
+  readonly #requests = new HttpScanner(requestLine);
+  readonly #replies = new HttpScanner(statusLine);
   /** The methods of the requests whose final response has not begun. */
   readonly #methods: string[] = [];
   #isSafe = true;
@@ -122,17 +122,12 @@ export class HttpCodec extends Codec {
 }
 
 function extractBody(request: Buffer): Buffer {
-  const scanner = new MessageScanner(requestLine);
+  const scanner = new HttpScanner(requestLine);
   const pieces: Buffer[] = [];
-  let isChunked = false;
   for (let at = 0; at < request.length;) {
     const end = scanner.scan(request, at);
-    if (scanner.wasInBody) pieces.push(request.subarray(at, isChunked ? end - 2 : end));
-    if (scanner.milestone === 'head') {
-      const length = scanner.getBodyLength() ?? 0;
-      isChunked = length === 'chunked';
-      scanner.beginBody(length);
-    }
+    if (scanner.wasInBody) pieces.push(request.subarray(at, end));
+    if (scanner.milestone === 'head') scanner.beginBody(scanner.getBodyLength() ?? 0);
     at = end;
   }
   return Buffer.concat(pieces);

@@ -13,15 +13,8 @@ import {
 import { maxSqlBytes } from '../sql/parse.ts';
 import { SqlSession, usesTables } from '../sql/session.ts';
 import { maxDecodedBytes } from '../text.ts';
-import {
-  type PreparedStatements,
-  askIsolation,
-  describeError,
-  failover,
-  findConflict,
-  listQueries,
-  recordParse,
-} from './describe.ts';
+import { type PreparedStatements, describeError, listQueries, recordParse } from './describe.ts';
+import { askIsolation, failover, findConflict } from './failures.ts';
 import { BodyReader, MessageScanner } from './messages.ts';
 
 const toByte = (type: string): number => type.charCodeAt(0);

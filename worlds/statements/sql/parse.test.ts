@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'libpg-query';
 import { expect, it } from 'vitest';
 import { isConflicting } from '../../../core/system/statement.ts';
@@ -72,7 +72,7 @@ function expand(rule: string, choices: number[]): string {
 it('finds the same tables as the parser of PostgreSQL', async () => {
   const choices = fc.array(fc.noBias(fc.nat(1000)), { minLength: 30, maxLength: 30 });
   const texts = choices.map((each) => expand('statement', [...each]));
-  const property = fc.asyncProperty(texts, async (text) => {
+  const property = fc.property(texts, async (text) => {
     const expected = { reads: new Set(), writes: new Set() };
     // cspell:ignore relname rels
     JSON.stringify(await parse(text), (key, node: { relname?: string }) => {

@@ -1,5 +1,5 @@
 // Generates conversations together with the statements that a proxy must find in them.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { StatementProtocol } from '../../../core/system/statement.ts';
 
 /** The caller sends `request`, and waits for `reply`. */

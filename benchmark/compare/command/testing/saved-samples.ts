@@ -87,7 +87,7 @@ export function saveRun(
     faults: [],
     timeoutMs: 2000,
   };
-  const test = { schema: 1, name: 'register-raft', startedAt: '2026-01-31T12:00:00.000Z' };
+  const test = { schema: 2, name: 'register-raft', startedAt: '2026-01-31T12:00:00.000Z' };
   const lines = history.map((event) => `${JSON.stringify(event)}\n`).join('');
   writeFileSync(join(directory, 'history.jsonl'), lines);
   writeFileSync(
@@ -104,7 +104,7 @@ export function saveRun(
   };
   writeFileSync(
     join(directory, 'results.json'),
-    JSON.stringify({ schema: 1, ...results, exitCode: 0 }),
+    JSON.stringify({ schema: 2, ...results, exitCode: 0 }),
   );
   return name;
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeBatch, encodeBatchFrame } from './batch.ts';
 import { deliverPath } from './dial.ts';
@@ -29,8 +29,8 @@ describe('the service of peers.proto', () => {
     expect(generated.responseSerialize({})).toHaveLength(0);
   });
 
-  it('defines the batches that nodes write and read, however the stream is chunked', () => {
-    fc.assert(
+  it('defines the batches that nodes write and read, however the stream is chunked', async () => {
+    await fc.assert(
       fc.property(batches, fc.integer({ min: 1, max: 50 }), (all, step) => {
         const stream = Buffer.concat(all.map(encodeBatchFrame));
         const reader = createGrpcFrameReader(10_000);

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { jsonCodec } from './json-codec.ts';
 
 describe('the JSON codec', () => {
-  it('round-trips strings with arbitrary bytes, and emits no newlines', () => {
+  it('round-trips strings with arbitrary bytes, and emits no newlines', async () => {
     const byteString = fc
       .array(fc.integer({ min: 0, max: 255 }))
       .map((codes) => String.fromCharCode(...codes));
@@ -13,7 +13,7 @@ describe('the JSON codec', () => {
         fc.record({ key: byteString, count: fc.nat(), value: fc.constant(null) }),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(message, (value) => {
         const payload = jsonCodec.encode(value);
         expect(payload.includes(0x0a)).toBe(false);

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLineReader } from './line-reader.ts';
 
 describe('lines', () => {
-  it('are read back unchanged, however the stream is chunked', () => {
+  it('are read back unchanged, however the stream is chunked', async () => {
     const line = fc.array(fc.constantFrom('a', 'b'), { maxLength: 30 }).map((all) => all.join(''));
     const cuts = fc.array(fc.nat(), { maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 8 }), cuts, (lines, places) => {
         const stream = Buffer.from(lines.map((each) => `${each}\n`).join(''));
         const ends = [...places.map((place) => place % (stream.length + 1)), stream.length];

@@ -1,5 +1,5 @@
 import { renderComparisonBody } from '../../../../reports/comparison/page.ts';
-import type { Comparison } from '../../../../reports/comparison/comparison.ts';
+import type { Comparison } from '../../../../core/run/comparison.ts';
 import { markup } from '../../../../reports/markup/markup.ts';
 import { renderLayout } from './layout.ts';
 

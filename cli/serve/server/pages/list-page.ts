@@ -1,4 +1,3 @@
-import { formatWorld } from '../../../../core/cluster/cluster.ts';
 import { digits, duration } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { shorten } from '../../../../core/visible-text.ts';
@@ -121,7 +120,7 @@ function throughputText({ kind, metrics }: Entry): string | Cell {
 export function describeEntry({ kind, name, system, workload, world }: Entry): string {
   if (workload === '') return shorten(name, 80);
   if (kind === 'exploration') return `explore ${shorten(system, 80)}: ${shorten(workload, 60)}`;
-  const where = world === '' ? '' : ` (${shorten(formatWorld(world), 30)})`;
+  const where = world === '' ? '' : ` (${shorten(world, 30)})`;
   const subject = `${shorten(workload, 60)} on ${shorten(system, 80)}${where}`;
   if (kind === 'campaign') return `campaign: ${shorten(workload, 60)}${where}`;
   return kind === 'run' ? subject : `${kind}: ${subject}`;

@@ -1,11 +1,14 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ownerFile } from '../../../../api/directory-owner.ts';
+import { ownerMark } from '../../../../api/owner.ts';
 import type { Bench } from '../../../../core/run/bench.ts';
 import type { HistoryEvent } from '../../../../core/history/event.ts';
 
 /** A temporary results directory for tests. Disposing it removes it. */
 export interface SampleStore extends Disposable {
+  setOwner(id: string, state: 'running' | 'killed'): void;
   readonly path: string;
   /** Creates a run and returns its `name/timestamp`. */
   run(options?: SampleRun): string;
@@ -39,10 +42,16 @@ export function sampleStore(): SampleStore {
       typeof content === 'string' ? content : JSON.stringify(content),
     );
   };
+  const setOwner: SampleStore['setOwner'] = (id, state) => {
+    // No process has the ID 0.
+    const mark = state === 'running' ? ownerMark() : ownerMark().replace(/:\d+:/u, ':0:');
+    file(`${id}/${ownerFile}`, mark);
+  };
   let runs = 0;
   return {
     path,
     file,
+    setOwner,
     run(options = {}) {
       const { system = 'raft', workload = 'register', number = runs++ } = options;
       const startedAt = new Date(Date.UTC(2026, 0, 1) + number * 3_600_000).toISOString();
@@ -57,9 +66,10 @@ export function sampleStore(): SampleStore {
         nemesis: [],
       };
       const command = `dtest run ${workload} --system ${system} --seed ${number}`;
-      file(`${id}/test.json`, { schema: 1, startedAt, command, plan, facts: {} });
+      file(`${id}/test.json`, { schema: 2, startedAt, command, plan, facts: {} });
       file(`${id}/history.jsonl`, linesOf(options.events ?? []));
       if (options.finished !== false) file(`${id}/results.json`, resultsOf(options));
+      else setOwner(id, 'running');
       return id;
     },
     bench(bench) {
@@ -93,7 +103,7 @@ function resultsOf({
     byOp: { read: { ...counts, latencyMs } },
   };
   const verdict = { checker: 'linearizable', valid, summary: reason };
-  return JSON.stringify({ schema: 1, valid, reason, verdict, faults: [], stats, thresholds: [] });
+  return JSON.stringify({ schema: 2, valid, reason, verdict, faults: [], stats, thresholds: [] });
 }
 
 /** Generates register writes of one client, one event per millisecond. */

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
-import formats from 'ajv-formats';
+import { Ajv, type ValidateFunction } from 'ajv';
 import { expect } from 'vitest';
 
 const directory = join(import.meta.dirname, '../../../../docs/schema');
@@ -23,8 +22,7 @@ function strict(schema: unknown): unknown {
 }
 
 export function validator(name: string): ValidateFunction {
-  const ajv = new Ajv2020({ strict: true, allErrors: true });
-  formats.default(ajv);
+  const ajv = new Ajv({ strict: true, allowUnionTypes: true, allErrors: true });
   return ajv.compile(strict(JSON.parse(readFileSync(join(directory, name), 'utf8'))) as object);
 }
 

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { encodeHeaders } from '../../../header-blocks.ts';
 import type { CallResult } from '../grpc-call.ts';
 import { type Frame, encodeFrames, flags, frameTypes } from './frames.ts';
-import { encodeHeaders } from './hpack.ts';
 import { openLoadSession } from './load-session.ts';
 
 // `grpc-session.test.ts` tests this client against a real HTTP/2 server.

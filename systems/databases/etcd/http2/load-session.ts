@@ -3,6 +3,7 @@ import { type Socket, connect } from 'node:net';
 import type { Address } from '../../../../core/cluster/cluster.ts';
 import { messageOf } from '../../../../core/message-of.ts';
 import { createByteBuffer } from '../../../../core/wire/byte-buffer.ts';
+import { encodeHeaders } from '../../../header-blocks.ts';
 import {
   type Lost,
   connectionClosed,
@@ -13,7 +14,6 @@ import {
 } from '../grpc-call.ts';
 import type { GrpcSession } from '../grpc-session.ts';
 import { encodeFrames, encodePreface, takeFrame } from './frames.ts';
-import { encodeHeaders } from './hpack.ts';
 import { Streams } from './streams.ts';
 
 /**

@@ -1,3 +1,4 @@
+import { createHeaderDecoder } from '../../../header-blocks.ts';
 import {
   type CallResult,
   type Lost,
@@ -19,7 +20,6 @@ import {
   readContent,
   settingIds,
 } from './frames.ts';
-import { createHeaderDecoder } from './hpack.ts';
 
 /** A unary call, from when it is queued until it has a result. */
 export interface Stream {

@@ -4,7 +4,7 @@ import type { Rng } from '../../../../core/math/rng.ts';
 import type { NodeEvent } from '../node-event.ts';
 
 /** An event, with what the earlier ones say about it. */
-export interface Sighting {
+export interface CountedEvent {
   readonly node: NodeId;
   readonly kind: NodeEvent['kind'];
   /** How often such an event has occurred since the cluster started. */
@@ -56,7 +56,7 @@ export class EventTriggers {
   }
 
   /** `isBacklog` keeps the messages that waited for a node from making it look busy. */
-  record(node: NodeId, { kind, name }: NodeEvent, isBacklog: boolean): Sighting {
+  record(node: NodeId, { kind, name }: NodeEvent, isBacklog: boolean): CountedEvent {
     if (kind === 'receive' && !isBacklog && this.#recentReceivers.push(node) > maxRecentReceivers)
       this.#recentReceivers.shift();
     this.#nodesByKind.set(kind, (this.#nodesByKind.get(kind) ?? new Set<NodeId>()).add(node));
@@ -73,7 +73,7 @@ export class EventTriggers {
     return { node, kind, count, isRecoveryStep: stepsLeft === 0 };
   }
 
-  fires({ event, isRare }: AmbushMove, seen: Sighting, scope: TriggerScope): boolean {
+  fires({ event, isRare }: AmbushMove, seen: CountedEvent, scope: TriggerScope): boolean {
     if (event === 'start') return seen.isRecoveryStep;
     if (event === 'call' || !kindsByEvent[event].includes(seen.kind)) return false;
     if (scope.isOverdue) return true;

@@ -215,12 +215,12 @@ function syncDescriptor(context: CallContext, fd: number, call: SyncCall): CallR
 
 function syncAll({ files: { disk }, drawSyncMs, onEvent }: CallContext): Wait {
   const sync = disk.beginSync('all');
-  disk.decideCall({ verb: 'sync of', path: 'all files', isBeginning: true });
+  disk.faults.decideCall({ verb: 'sync of', path: 'all files', isBeginning: true });
   onEvent({ kind: 'syncing', name: 'all files' });
   return {
     until: drawSyncMs(),
     resume() {
-      disk.decideCall({ verb: 'sync of', path: 'all files' });
+      disk.faults.decideCall({ verb: 'sync of', path: 'all files' });
       disk.endSync(sync);
       onEvent({ kind: 'synced', name: 'all files' });
       return 0;

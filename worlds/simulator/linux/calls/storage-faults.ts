@@ -1,6 +1,6 @@
 // Reports the calls on a program's data before they take effect, so that a fault can meet them.
 import { fromName } from '../abi.ts';
-import type { StorageCall } from '../disk/disk.ts';
+import type { StorageCall } from '../disk/fault-state.ts';
 import { fail } from '../errors.ts';
 import type { Entry } from '../files/file-system.ts';
 import { Directory, type Inode } from '../files/inodes.ts';
@@ -17,8 +17,8 @@ export function decideCall(context: CallContext, inode: Inode, call: Call, name?
   if (!disk.holds(inode)) return false;
   const directory = inode instanceof Directory && inode.parent !== undefined ? '/' : '';
   const path = fromName(`${inode.getPath()}${directory}${name ?? ''}`);
-  if (!disk.decideCall({ ...call, path })) return false;
-  if (call.error === 'ENOSPC') disk.fill(context.rng.float() < oddsOfStayingFull);
+  if (!disk.faults.decideCall({ ...call, path })) return false;
+  if (call.error === 'ENOSPC') disk.faults.fill(context.rng.float() < oddsOfStayingFull);
   return true;
 }
 

@@ -5,7 +5,8 @@ import { fromName } from '../abi.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import type { RegularFile } from '../files/inodes.ts';
 import { clearMemoryFiles } from './damage.ts';
-import type { PathKind, StorageCall } from './disk.ts';
+import type { PathKind } from './disk.ts';
+import type { StorageCall } from './fault-state.ts';
 import { drawLossChoices } from './loss-choices.ts';
 
 /** A call, with the pattern of the paths that are like its own. */
@@ -38,7 +39,7 @@ export class DataFiles {
   /** Lets a function decide which calls fail. Those on logs and PID files never do. */
   watchCalls(onCall: (call: DataCall) => boolean): void {
     const patterns = new Map<string, string | null>();
-    this.#files.disk.onCall = (call) => {
+    this.#files.disk.faults.onCall = (call) => {
       const { path } = call;
       if (patterns.size > maxCachedPatterns) patterns.clear();
       if (!patterns.has(path))

@@ -1,4 +1,3 @@
-import { type DiskFault, healthyDisk } from '../../../../core/cluster/cluster.ts';
 import type { FileRange } from '../../../../core/run/timeline.ts';
 import type { FileSystemRules } from '../../../../core/simulation/environment.ts';
 import type { RecordEvent } from '../../trace.ts';
@@ -13,6 +12,7 @@ import {
   getSize,
   readExtents,
 } from './describe-damage.ts';
+import { DiskFaultState } from './fault-state.ts';
 import {
   type Commit,
   Journal,
@@ -42,33 +42,6 @@ export interface Sync extends Commit, Pick<SyncOptions, 'range' | 'directWrite'>
  */
 export type PathKind = 'data' | 'memory' | 'cache' | 'other';
 
-/** A call of a program on its data, which is about to take effect. */
-export interface StorageCall {
-  readonly verb:
-    | 'sync of'
-    | 'append to'
-    | 'write to'
-    | 'truncation of'
-    | 'extension of'
-    | 'creation of'
-    | 'rename to'
-    | 'removal of';
-  /** That of a directory ends with a slash. */
-  readonly path: string;
-  /** The number of bytes of a write. */
-  readonly length?: number;
-  /** How a bad disk can make it fail. */
-  readonly error?: 'EIO' | 'ENOSPC' | undefined;
-  /** Whether the disk's fault is waiting for a call to give that error. */
-  readonly isArmed: boolean;
-  /** Whether that fault has waited for as long as it can, so that any call will do. */
-  readonly isOverdue: boolean;
-  /** Whether that fault is one of a series, and may therefore end without having given its error. */
-  readonly isInSeries?: boolean;
-  /** A sync takes time, so it is reported twice: with this set, and when it completes. */
-  readonly isBeginning?: boolean;
-}
-
 /** The default of `vm.dirty_expire_centisecs`, and the interval at which XFS writes its journal. */
 const expiryMs = 30_000;
 const writebackIntervalNs = 1e9;
@@ -89,8 +62,7 @@ export class Disk {
   record: RecordEvent | undefined;
   /** Learns of every change that the program has not made. */
   onDamage: ((damage: Damage) => void) | undefined;
-  /** Returns whether a call must fail, which only an armed one may. Default: the first such call fails. */
-  onCall: ((call: StorageCall) => boolean) | undefined;
+  readonly faults: DiskFaultState;
   readonly #time: Simulation;
   readonly #isOrdered: boolean;
   readonly #journal: Journal;
@@ -100,18 +72,12 @@ export class Disk {
   /** The files of which direct I/O may have left changes in the device's volatile cache. */
   readonly #sentFiles = new Set<RegularFile>();
   readonly #modifications = new WeakMap<Inode, Modification & { readonly atMs: number }>();
-  #fault: DiskFault = healthyDisk;
-  /** When the fault's error stops waiting for a rare call. */
-  #overdueMs = 0;
-  /** The fault that awaits the next process, after this one has had its error. */
-  #nextFault: DiskFault | undefined;
-  /** The fault under which the disk has run out of space. */
-  #filledUnder: DiskFault | undefined;
   #sequence = 0;
   #hasTimer = false;
 
   constructor(time: Simulation, rules: FileSystemRules) {
     this.#time = time;
+    this.faults = new DiskFaultState(() => this.#nowMs());
     this.#isOrdered = rules !== 'posix';
     this.#journal = new Journal(this.#isOrdered, {
       onSave: ({ sequence, resize }) => {
@@ -119,28 +85,6 @@ export class Disk {
       },
       onCommit: (sequence) => this.#flushDevice(sequence, true),
     });
-  }
-
-  get fault(): DiskFault {
-    return this.#fault;
-  }
-
-  set fault(fault: DiskFault) {
-    this.#fault = fault;
-    this.#overdueMs = this.#nowMs() + (fault.rareCallWaitMs ?? 0);
-    this.#nextFault = undefined;
-  }
-
-  /** Whether the fault has given its error, and has another one for the next process. */
-  hasErrorForRestart(): boolean {
-    return this.#nextFault !== undefined;
-  }
-
-  /** Called when a process starts. A repeated error is never overdue, or the log would get them all. */
-  repeatFault(): void {
-    if (this.#nextFault === undefined) return;
-    this.fault = this.#nextFault;
-    this.#overdueMs = Infinity;
   }
 
   holds(inode: Inode): boolean {
@@ -154,31 +98,8 @@ export class Disk {
     return kind !== 'memory' && kind !== 'cache';
   }
 
-  /** Returns whether the call must fail. A failed sync uses up one of the fault's failures. */
-  decideCall(call: Omit<StorageCall, 'isArmed' | 'isOverdue'>): boolean {
-    const { full, failingSyncs, repeats } = this.fault;
-    const isArmed =
-      call.error === 'EIO'
-        ? failingSyncs > 0
-        : call.error === 'ENOSPC' && full && this.#filledUnder !== this.fault;
-    const isOverdue = this.#nowMs() >= this.#overdueMs;
-    const isInSeries = repeats !== undefined;
-    const fails = this.onCall?.({ ...call, isArmed, isOverdue, isInSeries }) ?? isArmed;
-    if (fails && isInSeries && repeats > 0)
-      this.#nextFault ??= { ...this.fault, repeats: repeats - 1 };
-    if (fails && call.error === 'EIO')
-      this.#fault = { ...this.fault, failingSyncs: failingSyncs - 1 };
-    return fails;
-  }
-
-  /** Called when the first call has failed for lack of space. */
-  fill(staysFull: boolean): void {
-    if (staysFull) this.#filledUnder = this.fault;
-    else this.#fault = { ...this.fault, full: false };
-  }
-
   isFullFor(file: RegularFile): boolean {
-    return this.#filledUnder === this.fault && this.holds(file);
+    return this.faults.isFull() && this.holds(file);
   }
 
   write(file: RegularFile, offset: number, bytes: Uint8Array): void {

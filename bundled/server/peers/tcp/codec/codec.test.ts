@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeUntrusted, encodePayload } from '../../../../../core/wire/frame-payload.ts';
 import { decodeMessage } from './decode.ts';
@@ -32,8 +32,8 @@ const createFields = (count: number): [string, number][] =>
   Array.from({ length: count }, (_, at) => [`field${at}`, at]);
 
 describe('the message format of the TCP transport', () => {
-  it('delivers plain data unchanged', () => {
-    fc.assert(
+  it('delivers plain data unchanged', async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         expect(decodeMessage(encoder.encode(value))).toEqual(value);
       }),
@@ -64,8 +64,8 @@ describe('the message format of the TCP transport', () => {
     expect(decodeMessage(Uint8Array.from(first))).toBe('first');
   });
 
-  it('rejects a message that is truncated or followed by extra bytes', () => {
-    fc.assert(
+  it('rejects a message that is truncated or followed by extra bytes', async () => {
+    await fc.assert(
       fc.property(plain, fc.nat(), (value, at) => {
         const bytes = encoder.encode(value);
         expect(() => decodeMessage(bytes.subarray(0, at % bytes.length))).toThrow(/^expected/);

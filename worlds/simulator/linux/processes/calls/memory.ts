@@ -57,7 +57,7 @@ function map(process: Process, args: Arguments): Outcome {
   if (isShared || !(inode instanceof RegularFile)) return makeCall(process, 'mmap', args);
   if (!isReadable(getOpen(process, fd).flags)) fail('EACCES');
   if (hasFlag(flags, mapFlags.fixed) && addressSpace.list([address, length]).length > 0)
-    addressSpace.unmap([address, length]);
+    addressSpace.prepareOverwrite([address, length]);
   return image.mapPrivately(inode, args);
 }
 

@@ -44,3 +44,17 @@ IDIOM(unusual_mappings) {
   SHOW(mremap(pages + page, page, 2 * page, 0));
   SHOW(mremap(pages, page, 2 * page, 0));
 }
+
+// A database may probe its address space, and so map more in all than a process can hold at once.
+IDIOM(reused_mappings) {
+  const int fd = open("probed", O_RDWR | O_CREAT, 0600);
+  const size_t length = 7L << 40;
+  SHOW(ftruncate(fd, 1));
+  for (int round = 1; round <= 24; round++) {
+    char *probe = mmap(NULL, length, PROT_READ, MAP_SHARED, fd, 0);
+    char *kept = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+    *kept = (char)round;
+    SHOW(*probe);
+    SHOW(munmap(probe, length));
+  }
+}

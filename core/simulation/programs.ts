@@ -1,0 +1,41 @@
+// What the runner can see and do only if the nodes are programs in the simulator.
+import type { NodeId } from '../cluster/node-id.ts';
+import type { Json } from '../json.ts';
+import type { TimedEvent } from '../run/timeline.ts';
+import type { ThreadStack } from './stacks.ts';
+
+/** The programs of a cluster. */
+export interface SimulatedPrograms {
+  /** How the simulator has crashed the first node in its first start, as a clause. */
+  readonly interruptedStart: string | undefined;
+  /** Returns the facts that are known only at the end of a run. */
+  collectFacts(): Readonly<Record<string, Json>>;
+  /** Notes that the cluster's start is over, so that faults may follow. */
+  markReady(): void;
+  /** Notes whether the next fault is the only one, and has a single target. */
+  setFaultAlone(isAlone: boolean): void;
+  /** Delays every message between nodes by this much more. */
+  setExtraDelay(delayMs: number): void;
+  /** Whether either node has ever sent data to the other. */
+  haveCommunicated(one: NodeId, other: NodeId): boolean;
+  /** Lists the files of this machine that the programs have used. */
+  listRealFiles(): readonly string[];
+  /** Lists the latest events of their machines, on the world's clock. */
+  listEvents(): readonly TimedEvent[];
+}
+
+/** One of their nodes. */
+export interface SimulatedProgram {
+  /** Whether it has lost power, had a call fail, or had its files changed by a fault. */
+  readonly hasMetStorageFault: boolean;
+  /** Returns the stacks of all threads, and writes them to the log. The process keeps running. */
+  dumpStacks(): Promise<readonly ThreadStack[]>;
+  /** Counts what the current process and its children have asked of the simulated kernel. */
+  countKernelRequests(): number;
+}
+
+export function isSimulatedProgram<Node extends object>(
+  node: Node,
+): node is Node & SimulatedProgram {
+  return 'hasMetStorageFault' in node;
+}
