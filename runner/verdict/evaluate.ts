@@ -12,7 +12,7 @@ import { exitCodeOf } from '../../core/verdict/exit-codes.ts';
 import { getNodeKind, worldTraits } from '../../core/cluster/world-traits.ts';
 import { computePeriods } from './periods.ts';
 import { removeEchoReads } from '../../core/history/echo-reads.ts';
-import { computeRunStats } from './stats.ts';
+import { computeRunStats, findEndOfRequests } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { type AssessmentOptions, type FaultAssessment, assessFaults } from './fault-effects.ts';
 import { findAnomalyBeforeGap } from './simulator-limits.ts';
@@ -160,11 +160,14 @@ function computeStats(
   const { world, timeoutMs } = plan;
   const { mainEndNs, unissued, holds, messages, shares, inDoubt } = execution;
   const history = removeEchoReads(execution.history, plan);
+  const askedNs = findEndOfRequests(history, mainEndNs, plan.timeMs);
   return {
-    ...computeRunStats(history, mainEndNs, unissued, timeoutMs),
+    ...computeRunStats(history, askedNs, unissued, timeoutMs),
+    // A replay takes the end of the main phase from this.
+    durationMs: mainEndNs / 1e6,
     ...(holds && {
       periods: computePeriods(
-        { ...execution, history, holds, progressNs, timeoutMs },
+        { ...execution, history, mainEndNs: askedNs, holds, progressNs, timeoutMs },
         worldTraits[world].hasVirtualTime,
       ),
     }),

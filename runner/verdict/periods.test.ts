@@ -3,6 +3,7 @@ import type { HistoryEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { TimeRange } from '../../core/run/run.ts';
 import { computePeriods } from './periods.ts';
+import { findEndOfRequests } from './stats.ts';
 
 interface Scenario {
   readonly faultAtMs?: number;
@@ -77,4 +78,43 @@ it('a hold hides neither a long outage nor an overload', () => {
   const overloaded = measure({ ...load, intervalMs: 11, unissued: 200 }).underFaults;
   expect(overloaded).toMatchObject({ durationMs: 13_500, unissued: 200 });
   expect(overloaded?.throughput).toBeCloseTo(100, 0);
+});
+
+/** Each operation has its own client, and is given by its start, its end and its outcome. */
+function createHistory(operations: readonly (readonly [number, number, string])[]) {
+  const events = operations
+    .flatMap(([fromMs, toMs, phase], process) => [
+      { process, op: 'read', phase: 'invoke', timeNs: fromMs * 1e6 },
+      { process, op: 'read', phase, timeNs: toMs * 1e6 },
+    ])
+    .sort((one, other) => one.timeNs - other.timeNs);
+  return historyOf(events.map((event, index) => ({ ...event, index }) as HistoryEvent));
+}
+
+it.for([
+  { name: 'the wait for the last timeout', last: [990, 2990, 'info'], endMs: 2990, gapMs: 20 },
+  { name: 'a response after the end', last: [990, 1800, 'ok'], endMs: 1800, gapMs: 20 },
+  { name: 'the timeout after an early end', last: [400, 900, 'info'], endMs: 900, gapMs: 20 },
+  { name: 'a pause of the load', last: [950, 980, 'ok'], endMs: 1000, gapMs: 30 },
+] as const)('the longest gap does not count $name', ({ last, endMs, gapMs }) => {
+  const history = createHistory([[10, 30, 'ok'], [300, 305, 'ok'], last]);
+  const mainEndNs = findEndOfRequests(history, endMs * 1e6, 1000);
+  const { withoutFaults } = computePeriods({ history, mainEndNs, unissued: 0, holds: [] }, true);
+  expect(withoutFaults?.longestGap.durationMs).toBe(gapMs);
+  expect(withoutFaults?.durationMs).toBeLessThanOrEqual(1000);
+});
+
+it.for([
+  { name: 'a request that hangs', failed: [[100, 900, 'info']] },
+  {
+    name: 'requests that fail at once',
+    failed: [
+      [100, 101, 'fail'],
+      [500, 501, 'fail'],
+    ],
+  },
+] as const)('a gap begins with $name', ({ failed }) => {
+  const history = createHistory([[10, 30, 'ok'], ...failed, [690, 700, 'ok'], [700, 900, 'ok']]);
+  const periods = computePeriods({ history, mainEndNs: 1e9, unissued: 0, holds: [] }, true);
+  expect(periods.withoutFaults?.longestGap).toEqual({ fromMs: 100, toMs: 700, durationMs: 600 });
 });

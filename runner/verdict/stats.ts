@@ -92,15 +92,19 @@ export function measurePeriods(
   let servedMs = 0;
   let lastSentMs = 0;
   let lastDueMs = 0;
+  // A gap begins only once a request is waiting: a system that is asked nothing owes no response.
+  let askedMs = progressNs === undefined ? Infinity : 0;
   const endGap = (atMs: number): void => {
-    for (const meter of meters) meter.addGap(servedMs, atMs);
+    for (const meter of meters) meter.addGap(Math.max(servedMs, askedMs), atMs);
     servedMs = atMs;
+    if (progressNs === undefined) askedMs = Infinity;
   };
-  visitMainPhase(history, mainEndNs, (invoke, complete) => {
+  visitMainPhase(history, mainEndNs, (invoke, complete, oldestOpen = invoke) => {
     const atMs = Math.min(endMs, (complete?.timeNs ?? Infinity) / 1e6);
     const isServed = complete !== undefined && !isError(complete);
-    if (isServed && progressNs === undefined) endGap(atMs);
     const sentMs = invoke.timeNs / 1e6;
+    askedMs = Math.min(askedMs, sentMs, oldestOpen.timeNs / 1e6);
+    if (isServed && progressNs === undefined) endGap(atMs);
     lastSentMs = Math.max(lastSentMs, sentMs);
     lastDueMs = Math.max(lastDueMs, (invoke.dueNs ?? 0) / 1e6);
     // A later hold distorts a latency, but does not excuse an error.
@@ -120,22 +124,37 @@ export function measurePeriods(
   }));
 }
 
+/**
+ * Returns when dtest stopped asking. The main phase ends later if it must wait for the last requests to
+ * time out, and no figure may count that wait.
+ */
+export function findEndOfRequests(history: History, mainEndNs: number, plannedMs: number): number {
+  const hasRunToEnd = mainEndNs >= plannedMs * 1e6;
+  let endNs = hasRunToEnd ? plannedMs * 1e6 : 0;
+  visitMainPhase(history, mainEndNs, (invoke, complete) => {
+    const isCounted = !hasRunToEnd && complete !== undefined && !isError(complete);
+    endNs = Math.max(endNs, (isCounted ? complete : invoke).timeNs);
+  });
+  return endNs > 0 ? Math.min(endNs, mainEndNs) : mainEndNs;
+}
+
 /** Visits each operation with the outcome that its client saw, in order of completion. */
 function visitMainPhase(
   history: History,
   untilNs: number,
-  visit: (invoke: OpEvent, complete?: OpEvent) => void,
+  visit: (invoke: OpEvent, complete?: OpEvent, oldestOpen?: OpEvent) => void,
 ): void {
   const open = new Map<number, OpEvent>();
   for (const event of history.events()) {
     if (isFaultEvent(event)) continue;
     if (event.phase === 'invoke') {
-      if (event.timeNs <= untilNs && event.stage !== 'baseline') open.set(event.process, event);
+      // In virtual time, the first reads of the recovery check begin at the very end of the main phase.
+      if (event.timeNs <= untilNs && event.stage === undefined) open.set(event.process, event);
       continue;
     }
     const invoke = open.get(event.process);
     open.delete(event.process);
-    if (invoke !== undefined) visit(invoke, withoutLateResponse(event));
+    if (invoke !== undefined) visit(invoke, withoutLateResponse(event), open.values().next().value);
   }
   for (const invoke of open.values()) visit(invoke);
 }
