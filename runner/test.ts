@@ -50,6 +50,8 @@ export interface Progress {
   readonly leaders?: readonly string[];
   /** The current step within the phase, such as `building image …`. */
   readonly message?: string;
+  /** In a replay, the number of this run, from 1. */
+  readonly repetition?: number;
 }
 
 /** The callbacks and the abort signal of a run. */

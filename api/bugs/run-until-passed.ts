@@ -14,7 +14,7 @@ export interface Search {
   /** Default: 0. */
   readonly passesSoFar?: number;
   readonly budget: Budget;
-  /** Called every few seconds. */
+  /** Called about twice a minute. */
   readonly onProgress?: (passes: number) => void;
 }
 
@@ -33,7 +33,7 @@ interface Started {
   readonly outcome: Promise<AttemptOutcome | undefined>;
 }
 
-const progressIntervalMs = 5000;
+const progressIntervalMs = 30_000;
 /** Runs differ in length, so a worker needs further plans while the oldest run is not over. */
 const plansPerWorker = 3;
 

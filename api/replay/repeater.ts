@@ -32,8 +32,8 @@ export function createRepeater(
   progress: ProgressOptions,
   chooseWorld: WorldChooser,
 ): Repeater {
-  const { path, parts, notes, saved, notCarriedOver, isChanged, hasFileChanged } = series;
-  const { store, times } = options;
+  const { path, parts, saved, notCarriedOver, isChanged, hasFileChanged } = series;
+  const { store } = options;
   const { system } = parts;
   const isUnchanged = !isChanged && !hasFileChanged && series.losses.length === 0;
   const common = {
@@ -57,8 +57,7 @@ export function createRepeater(
       assertValidSettings(system, plan.settings, plan.nodes);
       if (isChanged) assertSettingsEffective(system, plan.settings, world.name);
       const turn = runs.length + 1;
-      const heading = `replay ${turn} of ${Math.max(times, turn)} · ${path} · ${describePlan(plan)}`;
-      progress.onNote?.([heading, ...(turn === 1 ? notes : [])].join('\n'));
+      if (turn === 1) progress.onNote?.(`dtest replay ${path} · ${describePlan(plan)}`);
       const isSample = saved !== undefined && isUnchanged && searchedRuns === undefined;
       const facts = {
         ...common,
@@ -67,7 +66,14 @@ export function createRepeater(
       };
       const asked = listReplayObligations(system, plan, saved?.results ?? undefined);
       const request = { plan, parts, world, store, keep: false, facts, asked };
-      const run = await cleanAndRun({ ...request, ...(isSample && { earlier }) }, progress);
+      const { onProgress } = progress;
+      const run = await cleanAndRun(
+        { ...request, ...(isSample && { earlier }) },
+        {
+          ...progress,
+          onProgress: onProgress && ((step) => onProgress({ ...step, repetition: turn })),
+        },
+      );
       runs.push(run);
       // The repetition is now `latest`, and a replay of it must know how rare its failure is.
       if (run.valid === 'invalid') await writeRates(run.path, series.rates ?? []);

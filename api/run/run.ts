@@ -83,8 +83,6 @@ export async function createRunRequest(
   onNote?.(
     `dtest run ${plan.workload} · ${plan.system}${planted} · ${plan.world} (${why}) · ${plural(plan.nodes, 'node')} · seed ${plan.seed}`,
   );
-  if (workload === undefined && plan.systemFile !== undefined)
-    onNote?.(`workload ${plan.workload}: ${parts.workload.summary}`);
   if (plan.roles !== undefined) onNote?.(`roles: ${formatRoles(plan.roles)}`);
   const asked = listRunObligations(test, plan);
   return { plan, parts, world, asked, store: options.store, keep: options.keep };

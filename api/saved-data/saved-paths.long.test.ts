@@ -93,7 +93,7 @@ it('an older run, which has an absolute path, uses the file of the checkout that
   const { exitCode, stdout, stderr } = await inProcess(fixed, ['replay', run]);
   // The original file would fail. One pass on a real cluster does not confirm a fix.
   expect([exitCode, stdout], stderr).toEqual([2, expect.stringContaining('--budget')]);
-  expect(stderr).toContain(`${join(fixed, systemPath)} has changed since that run`);
+  expect(stdout.replaceAll(/\s+/gu, ' ')).toContain(`${join(fixed, systemPath)} has changed since`);
 });
 
 it.for(['check', 'shrink', 'replay'])(

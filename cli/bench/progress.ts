@@ -1,13 +1,13 @@
 import type { BenchStep } from '../../benchmark/run/progress.ts';
 import { count, formatRoughDuration } from '../../reports/format.ts';
-import { type ProgressLine, seconds } from '../shared/progress-line.ts';
+import { seconds } from '../shared/progress-line.ts';
 
 /**
  * Formats benchmark progress: `round 3/15 · raft, 16 clients · 4/13 s · 12,940 operations · 4
  * min left`.
  */
-export function describeBench(step: BenchStep): ProgressLine {
-  const { done, rounds, cell, cellLabel, stage, leftMs } = step;
+export function describeBench(step: BenchStep): string {
+  const { done, rounds, cellLabel, stage, leftMs } = step;
   const activity =
     stage === 'measuring' ? describeMeasurement(step) : stage.replace('judging', 'checking');
   const parts = [
@@ -16,7 +16,7 @@ export function describeBench(step: BenchStep): ProgressLine {
     activity,
     `${formatRoughDuration(leftMs)} left`,
   ];
-  return { text: parts.join(' · '), stage: `${cell} ${stage}` };
+  return parts.join(' · ');
 }
 
 function describeMeasurement({ stageMs, roundMs, ok, errors }: BenchStep): string {

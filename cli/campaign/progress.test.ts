@@ -24,11 +24,11 @@ it.each([
   ],
   [[createTask('repeating', 4)], '3/9 runs · 1 failed once · repeating seed 4 of rw on shelf'],
 ])('names the oldest task, and counts a failure that is being repeated (%#)', (tasks, text) => {
-  expect(describeCampaign({ step, tasks }).text).toBe(text);
+  expect(describeCampaign({ step, tasks })).toBe(text);
 });
 
 it('names the first seed before any has finished', () => {
-  const { text } = describeCampaign({ tasks: [createTask('running', 1)] });
+  const text = describeCampaign({ tasks: [createTask('running', 1)] });
   expect(text).toBe('running seed 1 of rw on shelf');
 });
 
@@ -38,7 +38,7 @@ it('counts the bugs and the runs of the experiments', () => {
     step: { phase: 'saving', pending: 2, examined } as const,
     tasks: [createTask('examining', 4)],
   };
-  expect(describeCampaign(state).text).toBe(
+  expect(describeCampaign(state)).toBe(
     'finding the fault that bug 2 of 3 needs · 9 runs so far · examining seed 4 of rw on shelf',
   );
 });

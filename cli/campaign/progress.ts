@@ -1,7 +1,6 @@
 import type { CampaignStep } from '../../campaign/simulate-seeds.ts';
 import type { CampaignTask } from '../../campaign/tasks.ts';
 import { count, digits, plural, formatRoughDuration } from '../../reports/format.ts';
-import type { ProgressLine } from '../shared/progress-line.ts';
 
 /** What a campaign has reported last. */
 export interface CampaignState {
@@ -37,17 +36,16 @@ type Simulating = CampaignStep & { readonly phase: 'simulating' };
  * Formats campaign progress: `1,204/20,000 runs · 5.8/s · 54 min left · 2 invalid, 1 unknown ·
  * running seed 604 of register on paxos`.
  */
-export function describeCampaign({ step, tasks }: CampaignState): ProgressLine {
+export function describeCampaign({ step, tasks }: CampaignState): string {
   const work = describeTasks(tasks);
-  if (step === undefined) return { text: work ?? waitingText, stage: waitingText };
+  if (step === undefined) return work ?? waitingText;
   if (step.phase === 'saving' && step.examined !== undefined) {
     const { done, total, runs } = step.examined;
     const goal = `finding the fault that bug ${Math.min(done + 1, total)} of ${total} needs`;
     const parts = [goal, `${plural(runs, 'run')} so far`, ...(work === undefined ? [] : [work])];
-    return { text: parts.join(' · '), stage: 'examining' };
+    return parts.join(' · ');
   }
-  if (step.phase === 'saving')
-    return { text: work ?? 'saving runs with findings', stage: 'saving' };
+  if (step.phase === 'saving') return work ?? 'saving runs with findings';
   const { done, total, seedsPerSecond, workers } = step;
   const parts = [`${count(done)}/${count(total)} runs`];
   if (seedsPerSecond > 0) {
@@ -56,7 +54,7 @@ export function describeCampaign({ step, tasks }: CampaignState): ProgressLine {
   }
   if (workers.length > 0) parts.push(plural(workers.length, 'worker'));
   parts.push(countFailures(step, tasks) || 'all valid', work ?? `finished ${nameRun(step)}`);
-  return { text: parts.join(' · '), stage: 'simulating' };
+  return parts.join(' · ');
 }
 
 export const waitingText = 'waiting for the first result';

@@ -22,7 +22,7 @@ export async function showExploration(
   // What a scenario or its libraries log must not mix with the result.
   undo.adopt(globalThis.console, (original) => (globalThis.console = original));
   globalThis.console = new Console(process.stderr);
-  const describe = (text: string) => ({ text, stage: text.split(' · ')[0] ?? '' });
+  const describe = (text: string): string => text;
   return createExplorationOutcome(await withProgress({ quiet, describe }, work));
 }
 

@@ -42,10 +42,7 @@ export default class Merge extends TestCommand {
     const summary = await withProgress(
       {
         quiet: quiet || this.jsonEnabled(),
-        describe: ({ done, total }: MergeStep) => ({
-          text: `${count(done)}/${count(total)} results`,
-          stage: 'merging',
-        }),
+        describe: ({ done, total }: MergeStep) => `${count(done)}/${count(total)} results`,
       },
       (progress) =>
         merge({ ...optionsAmong(mergeOptions, flags), folders: argv as string[], ...progress }),

@@ -10,7 +10,6 @@ import { oneLine } from '../../reports/markup/one-line.ts';
 import { formatRow } from '../../reports/wrap.ts';
 import { sumRecurrences } from '../../runner/verdict/rates.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
-import type { ProgressLine } from '../shared/progress-line.ts';
 
 /** Formats a remembered bug: what it is, how often it shows, and what to do next. */
 export function outputRemember(remembered: RememberResult): CommandOutcome {
@@ -46,10 +45,8 @@ export function outputRemember(remembered: RememberResult): CommandOutcome {
 }
 
 /** Formats the progress: `measuring the best plan · 3 of 7 runs failed · 31 runs in all`. */
-export function describeRemembering({ phase, runs, failures, times }: RememberStep): ProgressLine {
-  const text =
-    phase === 'comparing'
-      ? `comparing plans · ${plural(runs, 'run')}`
-      : `measuring the best plan · ${count(failures)} of ${plural(times, 'run')} failed · ${plural(runs, 'run')} in all`;
-  return { text, stage: phase };
+export function describeRemembering({ phase, runs, failures, times }: RememberStep): string {
+  return phase === 'comparing'
+    ? `comparing plans · ${plural(runs, 'run')}`
+    : `measuring the best plan · ${count(failures)} of ${plural(times, 'run')} failed · ${plural(runs, 'run')} in all`;
 }

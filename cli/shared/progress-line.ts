@@ -3,22 +3,16 @@ import { escapeOutput } from '../../reports/markup/terminal.ts';
 import type { Progress } from '../../runner/test.ts';
 import { wantsColor } from './color.ts';
 
-/** The text of a progress line and the current stage. */
-export interface ProgressLine {
-  readonly text: string;
-  readonly stage: string;
-}
-
 /** Shows progress on standard error: a live line on a terminal, and periodic lines otherwise. */
 export interface StatusLine extends Disposable {
-  /** Updates the progress. Without a terminal, a new stage is printed immediately. */
-  show(line: ProgressLine): void;
+  /** Updates the progress. */
+  show(text: string): void;
   /** Prints a permanent line. */
   note(text: string): void;
 }
 
-const minIntervalMs = 5000;
-const maxIntervalMs = 60_000;
+/** A log needs only a sign of life, and more lines would bury the result. */
+const intervalMs = 30_000;
 
 /**
  * Creates the progress display on standard error: one updating line on a terminal, otherwise plain
@@ -39,7 +33,7 @@ async function liveLine(waiting = ''): Promise<StatusLine> {
     color: wantsColor(process.stderr) ? 'cyan' : false,
   }).start();
   return {
-    show: ({ text }) => {
+    show: (text) => {
       spinner.text = escapeOutput(text);
     },
     note: (text) => {
@@ -52,52 +46,36 @@ async function liveLine(waiting = ''): Promise<StatusLine> {
   };
 }
 
-/**
- * Prints each new stage, and then the progress at intervals that double. A text that was printed
- * before returns only as a sign of life, with the elapsed time.
- */
+/** Prints the progress whenever nothing was printed for a while. If it has not changed, the elapsed time follows it. */
 export function createPlainLines(write: (text: string) => void, waiting?: string): StatusLine {
   const startedMs = performance.now();
-  const printed = new Set<string>();
-  let current: ProgressLine | undefined;
-  if (waiting !== undefined) {
-    current = { text: waiting, stage: waiting };
-    printed.add(waiting);
-  }
-  let intervalMs = minIntervalMs;
+  let current = waiting;
+  let printed: string | undefined;
   let printedMs = startedMs;
-  const print = (text: string, nextIntervalMs: number): void => {
+  const note = (text: string): void => {
     printedMs = performance.now();
-    intervalMs = Math.min(nextIntervalMs, maxIntervalMs);
-    write(printed.has(text) ? `${text} · ${seconds(printedMs - startedMs)} s so far` : text);
-    printed.add(text);
+    write(text);
   };
   const printIfDue = (): void => {
-    if (current === undefined || performance.now() - printedMs < intervalMs) return;
-    print(current.text, 2 * intervalMs);
+    const nowMs = performance.now();
+    if (current === undefined || nowMs - printedMs < intervalMs) return;
+    note(current === printed ? `${current} · ${seconds(nowMs - startedMs)} s so far` : current);
+    printed = current;
   };
   const timer = setInterval(printIfDue, 1000).unref();
   return {
-    show(line) {
-      const isNew = line.stage !== current?.stage && !printed.has(line.text);
-      current = line;
-      if (isNew) print(line.text, minIntervalMs);
+    show(text) {
+      current = text;
       // Synchronous work blocks the timer.
-      else printIfDue();
+      printIfDue();
     },
-    note: write,
+    note,
     [Symbol.dispose]: () => clearInterval(timer),
   };
 }
 
-/** Builds the progress line of a run. */
-export function describeRun(progress: Progress): ProgressLine {
-  const { phase, message = '' } = progress;
-  return { text: describe(progress), stage: `${phase}${phase === 'starting' ? message : ''}` };
-}
-
 /** `running 12/30 s · 1,240 ops/s · 9,812 ok 310 mismatch 3 fail 1 indeterminate · leader n2 · n3 cut off` */
-function describe(progress: Progress): string {
+export function describeRun(progress: Progress): string {
   const { phase, elapsedMs, totalMs, opsPerSecond, faults, leader } = progress;
   const { ok, fail, info, mismatch } = progress;
   // What follows the verdict has no phase of its own.
@@ -105,6 +83,7 @@ function describe(progress: Progress): string {
   // Faults that wait for the system extend the run.
   const total = elapsedMs > totalMs ? '' : `/${seconds(totalMs)}`;
   const parts: string[] = [
+    ...(progress.repetition === undefined ? [] : [`replay ${progress.repetition}`]),
     phase === 'running' ? `running ${seconds(elapsedMs)}${total} s` : labels[phase],
   ];
   if (progress.message !== undefined) parts.push(progress.message);

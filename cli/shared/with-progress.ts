@@ -1,10 +1,10 @@
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { interruptible } from './interrupt.ts';
-import { type ProgressLine, createStatusLine } from './progress-line.ts';
+import { createStatusLine } from './progress-line.ts';
 
 export interface ProgressDisplay<Step> {
   readonly quiet: boolean;
-  readonly describe: (step: Step) => ProgressLine;
+  readonly describe: (step: Step) => string;
   /** What to show if the first step takes long. Default: nothing. */
   readonly waiting?: string;
   /** The message for the first Ctrl-C. */

@@ -10,7 +10,7 @@ import { formatSummary } from '../../reports/summary.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
-import { type ProgressLine, describeRun } from '../shared/progress-line.ts';
+import { describeRun } from '../shared/progress-line.ts';
 import { formatChangesTable } from './changes-table.ts';
 import { formatOperationsTable } from './operations-table.ts';
 
@@ -76,9 +76,9 @@ function formatShrunkHistory({ kind: _, operations, ...shrunk }: ShrunkHistory):
 /**
  * Formats shrink progress: `shrinking: 12 tried (pass: faults) · 40 operations, 2 faults, 5 nodes`.
  */
-export function describeShrinking(step: ShrinkStep): ProgressLine {
+export function describeShrinking(step: ShrinkStep): string {
   if (step.phase !== 'shrinking') return describeRun(step);
   const { tried, pass, smallest } = step;
   const currentPass = pass === undefined ? '' : ` (pass: ${pass})`;
-  return { text: `shrinking: ${tried} tried${currentPass} · ${smallest}`, stage: 'shrinking' };
+  return `shrinking: ${tried} tried${currentPass} · ${smallest}`;
 }

@@ -77,7 +77,7 @@ export default class Try extends BaseCommand {
     const tried = await withProgress(
       {
         quiet: line.flags.quiet || project.output.quiet === true || this.jsonEnabled(),
-        describe: (doing: string) => ({ text: doing, stage: doing }),
+        describe: (doing: string) => doing,
         ending: 'removing the cluster; press Ctrl-C again to stop at once',
       },
       (progress) =>

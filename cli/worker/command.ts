@@ -30,7 +30,7 @@ export default class Worker extends BaseCommand {
     const worked = await withProgress(
       {
         quiet: quiet || this.jsonEnabled(),
-        describe: ({ runs }: WorkerStep) => ({ text: plural(runs, 'run'), stage: 'simulating' }),
+        describe: ({ runs }: WorkerStep) => plural(runs, 'run'),
         ending: 'finishing the runs in progress; press Ctrl-C again to stop at once',
       },
       (progress) => worker({ ...optionsAmong(workerOptions, flags), ...progress }),
