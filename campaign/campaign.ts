@@ -25,11 +25,13 @@ export async function runCampaign(
   call: CampaignOptions,
   configured: TestFlags,
 ): Promise<CampaignSummary> {
+  const startMs = performance.now();
   const { signal, onProgress, onNote, onTasks, ...given } = call;
   const options = validateOptions(campaignOptions, given);
   const specified = Object.entries(given).filter(([, value]) => value !== undefined);
   const names = new Set(specified.map(([name]) => toPropertyName(name)));
   const request = await prepareCampaign({ ...options, configured }, names, { signal, onNote });
   await using _claim = await claimDirectory(request.path);
-  return await writeSummary(await simulateSeeds(request, { signal, onProgress, onNote, onTasks }));
+  const listener = { signal, onProgress, onNote, onTasks };
+  return await writeSummary(await simulateSeeds(request, listener, startMs));
 }

@@ -60,10 +60,11 @@ export interface CampaignListener extends ProgressOptions<CampaignStep> {
   readonly onTasks?: ((tasks: readonly CampaignTask[]) => void) | undefined;
 }
 
-/** Executes all remaining runs of a campaign, and summarizes all completed ones. */
+/** Executes all remaining runs of a campaign, and summarizes all completed ones. The command began at `startMs`. */
 export async function simulateSeeds(
   request: CampaignRequest,
   progress: CampaignListener,
+  startMs: number,
 ): Promise<CampaignSummary> {
   const { limits, planners, plan, path, store, earlier } = request;
   const before = earlier.tally.done();
@@ -76,7 +77,7 @@ export async function simulateSeeds(
   );
   // Only simulated runs are deterministic.
   if (isSimulated && before < countRuns(request)) await assertReproducible(earlier, planners, pool);
-  const startMs = performance.now();
+  const searchStartMs = performance.now();
   const { groups, tally, bugs, regressions } = earlier;
   await using remote = await connectRemoteWorkers(request, progress);
   // A simulated run is reproduced locally from its seed. A real-time run must come from the machine
@@ -103,7 +104,8 @@ export async function simulateSeeds(
     unwritten,
     progress,
   });
-  const sessionMs = performance.now() - startMs;
+  const earlierMs = earlier.wallMs / limits.workers;
+  const searchMs = earlierMs + performance.now() - searchStartMs;
   const unsaved = await examineNewBugs(request, pool, progress);
   const summary = summarizeCampaign({
     plan,
@@ -116,7 +118,8 @@ export async function simulateSeeds(
     regressionTests: listRegressionTests(bugs.scopes, request.shard),
     workers: remote === null ? limits.workers : countThreads(remote.workers()),
     totals: countRunsPerCombination(request),
-    elapsedMs: sessionMs + (before === 0 ? 0 : earlier.wallMs / limits.workers),
+    elapsedMs: earlierMs + performance.now() - startMs,
+    searchMs,
     ...ending,
     problems: [
       ...request.notes,

@@ -38,6 +38,8 @@ export interface SummaryInput extends Ending, BugInput {
   readonly totals: readonly number[];
   readonly groups: FailureGroups;
   readonly elapsedMs: number;
+  /** The part of `elapsedMs` in which seeds ran. Default: all of it. */
+  readonly searchMs?: number;
   readonly problems: readonly string[];
 }
 
@@ -46,7 +48,16 @@ export interface SummaryInput extends Ending, BugInput {
  * combination of options, and the groups of failures with commands that reproduce them.
  */
 export function summarizeCampaign(input: SummaryInput): CampaignSummary {
-  const { plan, planners, tally, groups, bugs, elapsedMs, endedEarly } = input;
+  const {
+    plan,
+    planners,
+    tally,
+    groups,
+    bugs,
+    elapsedMs,
+    searchMs = elapsedMs,
+    endedEarly,
+  } = input;
   const commandOf = ({ combination, seed }: ResultLine): string => {
     const planner = planners[combination];
     if (planner === undefined) throw new Error(`expected a combination ${combination}, found none`);
@@ -98,7 +109,7 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     ...facts,
     ...(otherFindings.length > 0 && { otherFindings }),
     elapsedMs: Math.round(elapsedMs),
-    seedsPerSecond: elapsedMs > 0 ? (1000 * tally.done()) / elapsedMs : 0,
+    seedsPerSecond: searchMs > 0 ? (1000 * tally.done()) / searchMs : 0,
     virtualMs: tally.virtualMs,
     events: tally.events,
     faults: [...tally.faults.values()],

@@ -36,8 +36,9 @@ export interface CampaignSummary {
   readonly done: number;
   readonly total: number;
   readonly outcomes: OutcomeCounts;
-  /** Wall-clock time, summed over all sessions of a resumed campaign. */
+  /** The wall-clock time of the whole command, including builds and experiments, and of the runs before a resume. */
   readonly elapsedMs: number;
+  /** Measured while the seeds ran. */
   readonly seedsPerSecond: number;
   /** The simulated time, summed over all runs. */
   readonly virtualMs: number;
