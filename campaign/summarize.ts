@@ -86,7 +86,7 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
   const seedGroups = plan.combinations.map(({ share }, at) => at - (share?.index ?? 0));
   const { valid, unmet } = decide(campaignConditions, { ...facts, gaps, doubtKinds, seedGroups });
   const otherFindings = groups.listOthers(commandOf);
-  const others = countOtherFindings(otherFindings, valid === 'invalid' ? ownDoubts.size : 0);
+  const others = countOtherDoubts(otherFindings, valid === 'invalid' ? ownDoubts.size : 0);
   const reason = `${unmet[0]?.reason ?? describeSuccess(facts)}${describeRememberedBugs(facts, bugs.uncertainRuns)}${others}`;
   const unapplied = listUnappliedNotes(facts.unappliedFiles ?? []);
   const storageCalls = listCallKinds(
@@ -166,28 +166,20 @@ function combinationSummary(
   };
 }
 
-/** Returns the end of the headline, which counts the causes that its beginning leaves out. */
-function countOtherFindings(groups: readonly FindingGroup[], moreDoubts: number): string {
-  const countOf = (wanted: FindingGroup['status']): number =>
-    groups.filter(({ status }) => status === wanted).length;
-  const counts = [
-    [countOf('doubt') + moreDoubts, 'may be a bug'],
-    [countOf('excused'), 'dtest does not count as a bug'],
-  ] as const;
-  const parts = counts.flatMap(([kinds, meaning]) =>
-    kinds === 0 ? [] : `${plural(kinds, 'kind')} of problem that ${meaning}`,
-  );
-  return parts.length === 0 ? '' : `; also ${parts.join(', ')}`;
+/** Returns the end of the headline, which counts the doubts that its beginning leaves out. */
+function countOtherDoubts(groups: readonly FindingGroup[], moreDoubts: number): string {
+  const kinds = groups.filter(({ status }) => status === 'doubt').length + moreDoubts;
+  return kinds === 0 ? '' : `; also ${plural(kinds, 'kind')} of problem that may be a bug`;
 }
 
 function describeSuccess({ outcomes, combinations }: Omit<CampaignFacts, 'gaps'>): string {
   const doubted = countKnownDoubtRuns(combinations);
   const spoiled = countSpoiledRuns(combinations);
   const inconclusive = outcomes.unknown - doubted + spoiled;
-  const rest = inconclusive > 0 ? `; ${count(inconclusive)} more inconclusive` : '';
+  const rest = inconclusive > 0 ? `; ${count(inconclusive)} more proved too little` : '';
   const known = outcomes.invalid + outcomes.crashed + doubted;
   const what = known === 0 ? 'no failure' : 'no new bug';
-  return `${what} in ${plural(outcomes.valid + known - spoiled, 'run')} of ${plural(combinations.length, 'combination')}${rest}`;
+  return `${what} in ${plural(outcomes.valid + known - spoiled, 'run')}${rest}`;
 }
 
 /** Only the campaign's own version knows what a seed chose, so another one leaves that to the command. */

@@ -105,7 +105,7 @@ export function setFull(options: SetFullOptions & { readonly settleMs?: number }
         checker: 'set-full',
         violations: staleReads === 'forbid' ? { ...violations, stale } : violations,
         inconclusiveReasons: listInconclusiveReasons(analysis),
-        validSummary: `${invisibleNs.length} elements stayed in the set (${recovered} recovered, ${describeLateness(stale)}, ${neverRead} never read)`,
+        validSummary: `${invisibleNs.length} elements stayed in the set (${recovered} added without an acknowledgment, ${describeLateness(stale)}, ${neverRead} never read)`,
         details,
       });
     },

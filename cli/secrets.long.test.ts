@@ -64,7 +64,7 @@ export default defineSystem({
 const settings = ['--set', "code=zq7 set's", '--set', 'pin=1'];
 const brief = '--world local --nemesis none --time 1s --rate 20 --keys 1';
 const system = './orchard.system.ts';
-const run = `run rw -s ${system} ${brief}`;
+const run = `run rw -s ${system} ${brief} --verbose`;
 
 /**
  * Any three characters occur by chance in base64 and in the name of a temporary directory. A page's

@@ -14,7 +14,7 @@ const page = readFileSync(join(root, 'docs/tutorials/test-a-service.md'), 'utf8'
 /** The result of each command on the page, in order. The output on the page must match too. */
 const expectedResults = [
   { exitCode: 0, output: /dtest\.system\.ts and dtest\.config\.ts/ },
-  { exitCode: 0, output: /^✓ cas from 1 to 2/m },
+  { exitCode: 0, output: /^✓ VALID +the system file works/ },
   { exitCode: 1, output: /^✗ INVALID +not linearizable/ },
   { exitCode: 1, output: /from [\d,]+ operations to \d+ .*shrunk\.jsonl/ },
   { exitCode: 0, output: /^✓ VALID +all [\d,]+ operations .* linearizable as cas-register/ },

@@ -36,7 +36,7 @@ const eventNames: Readonly<Record<AmbushEvent, string>> = {
   file: 'changes a file',
   write: 'writes to a file',
   start: 'recovers after a start',
-  call: 'makes a storage call whose kind is due',
+  call: 'makes a call to its file system',
 };
 
 export function isEventVariant(variant: string): variant is Action {

@@ -12,6 +12,8 @@ export type OverviewRow = readonly [label: string, text: string];
 /** Longer lists of nodes are only counted. */
 const maxListed = 9;
 const maxIdleGroups = 2;
+/** The names of the other faults explain themselves. */
+const ambushMeaning = ' (faults at critical moments)';
 
 /** Says what a run tested and what it did not try. */
 export function listOverview(run: Run): OverviewRow[] {
@@ -23,8 +25,7 @@ export function listOverview(run: Run): OverviewRow[] {
     ['exercised', exercised && describeEvents(exercised)],
     ['recovered', exercised?.longestRecovery && describeRecovery(exercised.longestRecovery)],
     ['idle', exercised && describeIdleNodes(exercised.idleNodes).join('; ')],
-    ['not tried', exercised && shorten(exercised.notTried.join('; '), 1500)],
-    ...(exercised?.waived ?? []).map((waiver) => ['waived', describeWaiver(waiver)] as const),
+    ['not tried', shorten(listUntried(run).join('; '), 3000)],
     ['unclear', describeUnclearOutcome(run)],
     ['overhead', exercised && describeOverhead(run)],
     ['overload', describeOverload(stats)],
@@ -34,7 +35,20 @@ export function listOverview(run: Run): OverviewRow[] {
   ]);
 }
 
-/** Lists the rows that the short terminal output leaves out. */
+/** Lists what a run did not test, each with its reason in parentheses. */
+export function listUntried(run: Run): string[] {
+  const { notTried = [], waived = [] } = findExercised(run) ?? {};
+  return [...notTried, ...waived.map((waiver) => describeWaiver(waiver))];
+}
+
+/** Lists the reasons to doubt the client or the figures of a run. */
+export function listDoubts(run: Run): string[] {
+  const idle = describeIdleNodes(findExercised(run)?.idleNodes ?? []);
+  const others = [describeUnclearOutcome(run), describeOverload(run.results.stats)];
+  return [...idle, ...others].filter((text) => text !== '');
+}
+
+/** Lists the rows that the top of the page leaves out. */
 export function listDetails(run: Run): OverviewRow[] {
   const { verdict, faults, stats } = run.results;
   const exercised = findExercised(run);
@@ -77,7 +91,7 @@ export function describeFaults(
     count(used.reduce((total, each) => total + each[key], 0));
   const kinds = used.map(
     ({ fault, effective, effects }) =>
-      `${shorten(fault, 40)} ${count(effective)}${describeEvictions(effects)}`,
+      `${shorten(fault, 40)} ${count(effective)}${fault === 'ambush' ? ambushMeaning : ''}${describeEvictions(effects)}`,
   );
   return `${sum('effective')} of ${sum('injected')} had an effect: ${kinds.join(', ')}`;
 }

@@ -13,7 +13,7 @@ describe('the terminal summary', () => {
   it('starts with the verdict and ends with the command', () => {
     const run = invalidRun({ ops: 200, seconds: 10 });
     const lines = formatSummary(run).split('\n');
-    expect(lines[0]).toBe(`✗ INVALID  ${run.results.reason}`);
+    expect(`${lines[0]} ${lines[1]?.trim()}`).toBe(`✗ INVALID  ${run.results.reason}`);
     expect(lines).toContain(`report     ${run.path}/report.html`);
     expect(lines.at(-1)).toBe(`reproduce  ${run.command}`);
   });
@@ -31,17 +31,17 @@ describe('the terminal summary', () => {
 
   it('numbers the steps, and marks the operation that cannot be linearized', () => {
     const text = formatSummary(invalidRun({ ops: 10 }));
-    expect(text).toMatch(/^ +\d+\. 4\.0070 s {2}process 0: write 5 on n1, ok after 895 ms/mu);
+    expect(text).toMatch(/^ +\d+\. 4\.0070 s {2}client 0: write 5 on n1, ok after 895 ms/mu);
     expect(text).toMatch(
-      /^✗ +\d+\. 4\.9200 s {2}process 12: read → 2 on n3 .*;\s+cannot be linearized/mu,
+      /^✗ +\d+\. 4\.9200 s {2}client 12: read → 2 on n3 .*;\s+cannot be linearized/mu,
     );
   });
 
   it('says if bursts have raised the latencies', () => {
     const run = sampleRun({ ops: 20, seconds: 2 });
     const plan = { ...run.plan, conditions: { burstPeriodMs: 250 } as SimulatedEnvironment };
-    expect(formatSummary(run, { brief: true })).not.toContain('in bursts');
-    expect(formatSummary({ ...run, plan }, { brief: true })).toContain('in bursts');
+    expect(formatSummary(run)).not.toContain('in bursts');
+    expect(formatSummary({ ...run, plan })).toContain('in bursts');
   });
 
   it('has colors only on request', () => {
@@ -79,27 +79,5 @@ describe('the summary in Markdown', () => {
     const cells = (text: string | undefined) =>
       text?.split('\n').map((line) => line.split('|').length);
     expect(cells(tables)).toEqual(cells(plain));
-  });
-});
-
-describe('the brief summary', () => {
-  it('shows only the verdict, counterexample and command of an invalid run', () => {
-    const run = invalidRun({ ops: 200, seconds: 10 });
-    const text = formatSummary(run, { brief: true });
-    expect(text).toContain('cannot be linearized');
-    expect(text).toContain(`reproduce  ${run.command}`);
-    expect(text).not.toContain('p90');
-    expect(text.split('\n').length).toBeLessThanOrEqual(30);
-    expect(formatSummary(run)).toContain('p90');
-  });
-
-  it('fits a valid run into a dozen lines, without hiding a warning', () => {
-    const run = sampleRun({ ops: 2000, seconds: 30 });
-    const warnings = [{ summary: 'n2 exited', log: [] }];
-    const results = { ...run.results, thresholds: [], warnings };
-    const text = formatSummary({ ...run, results }, { brief: true, omitsVerdict: true });
-    expect(text.split('\n').length).toBeLessThanOrEqual(12);
-    expect(text).toMatch(/^without faults .+\nunder faults /m);
-    expect(text).toContain('warning    n2 exited');
   });
 });

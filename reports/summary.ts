@@ -5,7 +5,7 @@ import { formatExplanation } from './explanation/text.ts';
 import { oneLine } from './markup/one-line.ts';
 import { withNodeNames } from './node-names.ts';
 import { explainMetricRows } from './outcomes.ts';
-import { describeTest, listDetails, listOverview } from './overview.ts';
+import { listDetails, listOverview } from './overview.ts';
 import { plantedBugNote } from './planted-bug.ts';
 import {
   buildLatencyTable,
@@ -25,45 +25,37 @@ import { needsTimeline } from '../diagnosis/focus.ts';
 export interface SummaryOptions {
   /** Whether to use terminal colors. Default: false. */
   readonly color?: boolean;
-  /** Leaves out the details, and the metrics of an invalid run. Default: false. */
-  readonly brief?: boolean;
   /** Leaves out the headline. Default: false. */
   readonly omitsVerdict?: boolean;
-  /** @internal Leaves out the command that replays a failure. Default: false. */
-  readonly omitsReplay?: boolean;
 }
 
-/** Formats a run for the terminal: the verdict first, and the command that reproduces it last. */
+/** Formats all of a run for the terminal: the verdict first, and the command that reproduces it last. */
 export function formatSummary(
   saved: Run,
-  { color = false, brief = false, omitsVerdict = false, omitsReplay = false }: SummaryOptions = {},
+  { color = false, omitsVerdict = false }: SummaryOptions = {},
 ): string {
   const run = withNodeNames(saved);
   const { results } = run;
-  const isInvalid = results.valid === 'invalid';
-  const showsOverview = !brief || !isInvalid;
-  const replay = omitsReplay ? null : formatReplayCommand(run);
+  const replay = formatReplayCommand(run);
   const debug = formatDebugCommand(run);
   const shrink = formatShrinkCommand(run);
   return [
     ...(omitsVerdict ? [] : [formatHeadline(results, color)]),
     ...bugNote(run),
     '',
-    isInvalid ? formatExplanation(getExplanation(run)) : '',
+    results.valid === 'invalid' ? formatExplanation(getExplanation(run)) : '',
     '',
     ...listCaveats(run).map((caveat) => wrapIndented(caveat, 0, lineWidth)),
     '',
-    ...(showsOverview ? listOverview(run).map(formatRow) : []),
-    ...(brief ? [] : listDetails(run).map(formatRow)),
+    ...[...listOverview(run), ...listDetails(run)].map(formatRow),
     ...formatWarnings(run),
     '',
-    ...(showsOverview ? formatPeriods(run) : []),
+    ...formatPeriods(run),
     '',
-    ...(brief || results.stats.durationMs === 0 ? [] : formatMetrics(run)),
+    ...(results.stats.durationMs === 0 ? [] : formatMetrics(run)),
     '',
     formatTextTable(buildThresholdTable(results)),
     '',
-    ...(showsOverview ? [] : [formatRow(['tested', describeTest(run)])]),
     `report     ${oneLine(run.path, 500)}/report.html`,
     ...(needsTimeline(results) ? [`timeline   ${oneLine(run.path, 500)}/timeline.log`] : []),
     ...formatNodeData(run),

@@ -14,8 +14,8 @@ export function describeRecovery({ minMs, missing = '' }: LongestRecovery, where
   return `${time} (${oneLine(missing, 200)}); \`recoveryTimeoutMs\` sets a limit`;
 }
 
-/** Completes the label `waived`. `where` counts the runs, in a campaign. */
+/** Formats a demand that was not made as something that was not tried. `where` counts the runs, in a campaign. */
 export function describeWaiver({ demand, reason, remedy }: Waiver, where = ''): string {
   const advice = remedy === undefined ? '' : `; ${remedy}`;
-  return oneLine(`the demand ${demand}${where}, because ${reason}${advice}`, 600);
+  return oneLine(`${demand.replace(/^that /u, 'whether ')} (${where}${reason}${advice})`, 600);
 }

@@ -22,6 +22,8 @@ export function wrapIndented(text: string, margin: number, width: number): strin
 /** The columns that a label takes in the result of a run or a campaign, and the length of its lines. */
 export const labelWidth = 11;
 export const lineWidth = 100;
+/** The length of a headline, and of the lines of a brief summary. */
+export const screenWidth = 120;
 
 /** Formats text beside its label. */
 export function formatRow([label, text]: readonly [string, string]): string {

@@ -79,19 +79,27 @@ export function describeConfirmation(confirmation: Confirmation): string {
   return `${missed}; ${rate}, so a bug that is still there passes with a probability ${formatChance(chance)}`;
 }
 
+/** Returns the budget with which a fix would be confirmed, or undefined if it is or no budget would help. */
+export function findMissingBudget(confirmation: Confirmation): number | undefined {
+  const { passes, needed, inconclusive = 0 } = confirmation;
+  if (needed === undefined || isConfirmed(confirmation)) return undefined;
+  if (inconclusive <= passes) return countBudgetFor(needed);
+  // A larger budget would only add more runs that do not count.
+  if (inconclusive > needed) return undefined;
+  return countBudgetFor(needed * (1 + inconclusive / Math.max(1, passes)));
+}
+
 function adviseOnTooFewPasses(confirmation: Confirmation): string {
-  const { passes, needed = 0, inconclusive = 0, whyInconclusive = '' } = confirmation;
+  const { passes, inconclusive = 0, whyInconclusive = '' } = confirmation;
+  const budget = findMissingBudget(confirmation);
+  const addBudget = `add --budget ${budget}`;
   if (inconclusive <= passes) {
-    const addBudget = `add --budget ${countBudgetFor(needed)}`;
     return isRemembered(confirmation)
       ? addBudget
       : `${addBudget}, or use dtest remember before the fix to find a plan that fails more often`;
   }
   const uncounted = `${plural(inconclusive, 'other run')} did not count, most often because ${whyInconclusive}`;
-  // A larger budget would only add more runs that do not count.
-  if (inconclusive > needed) return uncounted;
-  const runsPerPass = 1 + inconclusive / Math.max(1, passes);
-  return `add --budget ${countBudgetFor(needed * runsPerPass)}; ${uncounted}`;
+  return budget === undefined ? uncounted : `${addBudget}; ${uncounted}`;
 }
 
 /** Whether the rate is that of a bug file, for which `dtest remember` has already compared plans. */

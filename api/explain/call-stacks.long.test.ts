@@ -24,7 +24,7 @@ it.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc') || !isInstalled
     });
     const nemesis = [{ fault: 'disk:sync-error', at: '300ms', for: '1s' }];
     const result = await run({ system, world: 'sim', nemesis, time: '2s', rate: 40, store });
-    expect(formatSummary(result.run, { brief: true })).toMatch(
+    expect(formatSummary(result.run)).toMatch(
       /fdatasync of \/data\/log failed with EIO:\n +serve \(\S+snapshot-store\.c:\d+\)\n +main \(/,
     );
   },

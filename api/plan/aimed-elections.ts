@@ -41,7 +41,7 @@ export function listUnaimedElections(plan: Plan, system: System): RecordEntry[] 
   if (!isLeftOut) return [];
   return [
     createUntried(
-      'aimed elections',
+      'faults during elections',
       whyElectionsUnaimed(system, plan) ?? 'add ambush to --nemesis',
     ),
   ];

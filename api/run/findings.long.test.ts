@@ -82,9 +82,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
       { reason: expect.stringContaining('fullRestart') as string, runs: 2 },
     ]);
     expect(summary.longestRecovery).toMatchObject({ combination: 0 });
-    expect(formatCampaign(summary, { brief: true })).toMatch(
-      /^recovered .*\nwaived +the demand that/m,
-    );
+    expect(formatCampaign(summary)).toMatch(/^not tried [^]*whether [^]*^recovered /m);
     for (const file of ['summary.md', 'summary.html'])
       expect(readFileSync(join(summary.path, file), 'utf8')).toMatch(
         /recovered [^]*dtest waived the demand/,
@@ -302,9 +300,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
       store,
       workers: 1,
     });
-    expect(summary.reason).toMatch(
-      /^no failure .*; also \d kinds? of problem that dtest does not count as a bug$/,
-    );
+    expect(summary.reason).toMatch(/^no failure /);
     const { reason, seed } = summary.otherFindings![0]!.examples[0]!;
     expect(reason).toMatch(/excused because .* failed with EIO in this process/);
     expect(renderCampaignJunit(summary)).toContain('excused because');

@@ -96,7 +96,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
     addSecret((await simulate(plan, { parts })).execution.facts.checksum as string);
     onTestFinished(forgetSecrets);
     const result = await run(options);
-    const summary = formatSummary(result.run, { brief: true });
+    const summary = formatSummary(result.run);
     expect(summary).toMatch(
       /n1 lost power;[^]*? +- \/data\/[^]*✗.* n1 exited with code 2[^]*\ndebug +dtest replay \S+ --debug n1@/,
     );
@@ -135,7 +135,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
       nemesis: 'ambush:stall',
       rate: 100,
     });
-    expect(formatSummary(result.run, { brief: true })).toMatch(
+    expect(formatSummary(result.run)).toMatch(
       /- n1 ×\d+: \S+main\.go:\d+ \(main\.\S+\)\s+waits\s+in\s+sync\.Mutex\.Lock/,
     );
   });

@@ -108,7 +108,7 @@ describe('a known approximate bug', () => {
     rememberWrong({ logLine: 'second vote', needs: ['restart'] });
     const logged = failed({ ...wrongAfter(), logLines: ['second vote'] });
     expect((await summarize([logged, passed])).reason).toBe(
-      'no new bug in 1 run of 1 combination; 1 more inconclusive; also 1 known bug',
+      'no new bug in 1 run; 1 more proved too little; also 1 known bug',
     );
     expect((await summarize([logged, failed(wrongAfter('restart'))])).valid).toBe('invalid');
   });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { type CampaignOptions, campaign, replay, shrink } from '../../index.ts';
-import { formatCampaign } from '../../reports/campaign/text.ts';
+import { formatBriefCampaign } from '../../reports/brief/campaign.ts';
 import { smallCampaign } from '../testing/small-campaign.ts';
 
 const store = createSuiteDirectory();
@@ -28,7 +28,7 @@ describe('a new bug of a campaign', () => {
     const [bug] = summary.bugs;
     expect(bug).toMatchObject({ experiment });
     const sentence = 'last fault that the failure needs came at';
-    expect(formatCampaign(summary, { brief: true })).toContain(sentence);
+    expect(formatBriefCampaign(summary)).toContain(sentence);
     expect(read(summary.path, 'summary.html')).toMatch(/href="#bug-1"[^]*<article id="bug-1"/);
     const report = read(bug?.example?.path, 'report.html');
     expect(report.indexOf(sentence)).toBeGreaterThan(0);

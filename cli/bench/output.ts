@@ -1,4 +1,5 @@
 import type { BenchResult } from '../../benchmark/run/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { describeCellById } from '../../reports/benchmark/cell-labels.ts';
 import { plural } from '../../reports/format.ts';
@@ -9,28 +10,26 @@ import {
 } from '../shared/ci/bench-report.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
+import { formatBriefBench } from './brief-text.ts';
 import { formatBench } from './result-text.ts';
 
-/** Creates the outcome of a benchmark. If it passed, its text begins with what was measured. */
+/** Creates the outcome of a benchmark. */
 export function createBenchOutcome(
   finished: BenchResult,
   { isGated, verbose }: { readonly isGated: boolean; readonly verbose: boolean },
 ): TestOutcome {
   const { valid: _, comparison, notCompared, notDrawn, interrupted, path, ...bench } = finished;
   const report = { bench, path, comparison };
-  const { exitCode, reason } = decideBench(finished, isGated);
-  const hasPassed = exitCode === exitCodes.valid;
-  const omitsReason = !hasPassed && reason === comparison?.reason;
-  const style = { color: wantsColor(), verbose, omitsReason };
-  const text = [
-    formatBench(bench, { ...report, ...style, interrupted, problem: notDrawn }),
-    ...(notCompared === null ? [] : [`not compared: ${notCompared}`]),
-  ].join('\n\n');
+  const { exitCode, reason } = getBenchOutcome(finished, isGated);
+  const notes = notCompared === null ? [] : [`not compared: ${notCompared}`];
+  const style = { color: wantsColor(), omitsReason: reason === comparison?.reason };
+  const shown = { ...report, ...style, interrupted, problem: notDrawn };
   return {
     exitCode,
     reason,
-    hasOwnHeadline: hasPassed,
-    text: hasPassed ? text : `\n${text}`,
+    text: verbose
+      ? `\n${[formatBench(bench, shown), ...notes].join('\n\n')}`
+      : formatBriefBench(bench, shown, { exitCode, reason }, notes),
     json: { path, ...bench, ...(comparison === null ? {} : { comparison }) },
     renderJunit: (outcome) => renderBenchJunit(report, outcome),
     renderMarkdown: (outcome) => renderBenchMarkdown(report, outcome),
@@ -39,7 +38,10 @@ export function createBenchOutcome(
 }
 
 /** An invalid round takes precedence over a failed measurement, and that over the comparison. */
-function decideBench(bench: BenchResult, isGated: boolean): Outcome {
+export function getBenchOutcome(
+  bench: Bench & Pick<BenchResult, 'valid' | 'comparison' | 'notCompared'>,
+  isGated: boolean,
+): Outcome {
   const { valid, rounds, failures = [], comparison, notCompared } = bench;
   if (failures.length > 0 && valid !== 'invalid') {
     const planned = plural(rounds.length + failures.length, 'round');
@@ -58,7 +60,7 @@ function decideBench(bench: BenchResult, isGated: boolean): Outcome {
   if (!isGated)
     return {
       exitCode: exitCodes.valid,
-      reason: `${plural(rounds.length, 'round')} passed the check`,
+      reason: `no wrong result in ${plural(rounds.length, 'round')} of measurement`,
     };
   const reason = `no gate could be evaluated: ${notCompared ?? 'there is nothing to compare'}`;
   return { exitCode: exitCodes.unknown, reason };

@@ -4,18 +4,15 @@ import { sampleBench } from '../../benchmark/compare/testing/sample-bench.ts';
 import { compareSubjects } from '../../benchmark/run/render.ts';
 import type { Bench, BenchRound } from '../../core/run/bench.ts';
 import { buildBenchCharts } from '../../reports/benchmark/charts.ts';
+import { formatHeadline } from '../../reports/headline.ts';
+import { formatBriefBench } from './brief-text.ts';
 import { formatBench } from './result-text.ts';
 
-function print(bench: Bench, verbose = false): string {
-  const comparison = compareSubjects(bench, 'x');
-  return formatBench(bench, {
-    comparison,
-    verbose,
-    path: 'x',
-    interrupted: false,
-    problem: null,
-    color: false,
-  });
+function print(bench: Bench, { isBrief = false } = {}): string {
+  const comparison = compareSubjects(bench, 'x')!;
+  const outcome = { comparison, path: 'x', interrupted: false, problem: null, color: false };
+  if (!isBrief) return formatBench(bench, outcome);
+  return `${formatHeadline(comparison, false)}\n${formatBriefBench(bench, outcome, comparison, [])}`;
 }
 
 function encode(latencyMs: number): string {
@@ -64,10 +61,10 @@ it('five systems fit on one screen, and --verbose prints every cell', () => {
     clients: [1, 8, 99],
     rounds: 3,
   });
-  const lines = print(bench).split('\n');
-  expect(lines[0]).toMatch(/c \(0\.\d\d×\) is slower than a/u);
-  expect(lines.length).toBeLessThanOrEqual(24);
-  expect(print(bench, true)).toMatch(/^e, 99 clients +[\d,]+ /mu);
+  const lines = print(bench, { isBrief: true }).split('\n');
+  expect(lines.join(' ').replaceAll(/ +/gu, ' ')).toMatch(/c \(0\.\d\d×\) is slower than a/u);
+  expect(lines.length).toBeLessThanOrEqual(12);
+  expect(print(bench)).toMatch(/^e, 99 clients +[\d,]+ /mu);
 });
 
 it('a difference is explained in round trips, with the regions and the leader', () => {

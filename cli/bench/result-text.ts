@@ -1,12 +1,7 @@
 import { sumReasons } from '../../core/history/errors.ts';
 import type { Bench } from '../../core/run/bench.ts';
 import { describeSharedParameters } from '../../reports/benchmark/cell-labels.ts';
-import {
-  type MeasuredCell,
-  chooseLeadGroup,
-  selectKeyCells,
-  summarizeCells,
-} from '../../reports/benchmark/cells.ts';
+import { type MeasuredCell, summarizeCells } from '../../reports/benchmark/cells.ts';
 import { buildCostTable, costCaption, explainDifference } from '../../reports/benchmark/costs.ts';
 import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
 import { buildNetworkTable, networkCaption } from '../../reports/benchmark/network.ts';
@@ -16,9 +11,7 @@ import type { Comparison } from '../../core/run/comparison.ts';
 import {
   type TextOptions,
   formatComparison,
-  formatConclusion,
   joinParagraphs,
-  limitLines,
 } from '../../reports/comparison/text.ts';
 import { digits, duration, plural, rate } from '../../reports/format.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
@@ -26,11 +19,8 @@ import { formatErrors } from '../../reports/outcomes.ts';
 import { computeMean } from '../../benchmark/compare/intervals.ts';
 import { type Table, formatTextTable } from '../../reports/table.ts';
 
-/** With more cells, the short output shows only the main one of each system. */
-const maxBriefCells = 8;
-
 /** Where a benchmark was saved and how it finished. */
-export interface BenchOutcome extends TextOptions {
+export interface BenchOutcome extends Omit<TextOptions, 'verbose'> {
   readonly comparison: Comparison | null;
   readonly path: string;
   /** Whether Ctrl-C interrupted it. */
@@ -39,43 +29,37 @@ export interface BenchOutcome extends TextOptions {
   readonly problem: string | null;
 }
 
-/** Formats a benchmark for the terminal: the answer, its reasons, and notes. */
+/** Formats all of a benchmark for the terminal: the answer, its reasons, and notes. */
 export function formatBench(bench: Bench, outcome: BenchOutcome): string {
-  const { comparison, interrupted, verbose } = outcome;
+  const { comparison, interrupted } = outcome;
   const measured = summarizeCells(bench).filter(({ rounds }) => rounds.length > 0);
-  const shown = verbose ? measured : selectKeyCells(chooseLeadGroup(measured));
   const formatCells = (caption: string, table: Table<MeasuredCell>): string[] =>
     table.rows.length === 0 ? [] : [caption, formatTextTable(table)];
-  // The notes below do not cover an earlier benchmark.
-  const hasBaseline = new Set(comparison?.things.flatMap(({ paths }) => paths)).size > 1;
-  const formatAnswer = verbose || hasBaseline ? formatComparison : formatConclusion;
-  const metrics = buildBenchTable(measured.length > maxBriefCells ? shown : measured);
-  const notes = [errorLines(measured), faultLines(measured), ...listNotes(bench)];
   return joinParagraphs([
     interrupted ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : [],
     listProblems(bench),
     bench.objectives.map((objective) => describeObjective(bench, objective).sentence),
-    comparison === null ? [] : [formatAnswer(comparison, outcome)],
-    verbose || comparison === null ? [formatTextTable(metrics) || 'nothing was measured'] : [],
-    [...formatCells(costCaption, buildCostTable(shown)), ...explainDifference(measured)],
-    formatCells(networkCaption, buildNetworkTable(shown)),
-    notes.flatMap((lines) => limitLines(lines, outcome)),
+    comparison === null ? [] : [formatComparison(comparison, { ...outcome, verbose: true })],
+    [formatTextTable(buildBenchTable(measured)) || 'nothing was measured'],
+    [...formatCells(costCaption, buildCostTable(measured)), ...explainDifference(measured)],
+    formatCells(networkCaption, buildNetworkTable(measured)),
+    [...errorLines(measured), ...listFaultLines(measured), ...listNotes(bench).flat()],
     factLines(bench, outcome),
   ]);
 }
 
-function factLines(bench: Bench, { path, problem, verbose }: BenchOutcome): string[] {
+function factLines(bench: Bench, { path, problem }: BenchOutcome): string[] {
   const valid = bench.rounds.filter(({ verdict }) => verdict.valid === 'valid');
   return [
     `measured   ${oneLine(describeSharedParameters(bench.cells), 300)}`,
-    `valid      ${valid.length} of ${plural(bench.rounds.length, 'round')}${verbose ? '' : '; --verbose prints every cell'}`,
+    `valid      ${valid.length} of ${plural(bench.rounds.length, 'round')}`,
     `saved      ${path}/bench.json`,
     ...(bench.rounds.length === 0 ? [] : [`report     ${problem ?? `${path}/bench-report.html`}`]),
     ...(typeof bench.facts.world === 'string' ? [`world      ${bench.facts.world}`] : []),
     ...(typeof bench.facts.worldFallback === 'string'
       ? [`warning    ${oneLine(bench.facts.worldFallback, 800)}`]
       : []),
-    ...(bench.pinning === undefined || !verbose
+    ...(bench.pinning === undefined
       ? []
       : [`pinning    ${oneLine(describePinning(bench.pinning), 200)}`]),
     `reproduce  ${bench.command}`,
@@ -95,7 +79,8 @@ function errorLines(measured: readonly MeasuredCell[]): string[] {
   });
 }
 
-function faultLines(measured: readonly MeasuredCell[]): string[] {
+/** Says for each cell with a fault what that has cost. */
+export function listFaultLines(measured: readonly MeasuredCell[]): string[] {
   return measured.flatMap(({ label, rounds }) => {
     const faults = rounds.flatMap((round) => round.faults);
     if (faults.length === 0) return [];

@@ -58,7 +58,7 @@ describe('dtest campaign', () => {
     ]);
     expect(one.faults.every(({ effective }) => effective > 0)).toBe(true);
     expect(resultsOf(one)).toEqual(resultsOf(other));
-    expect(textOf(one.path, 'summary.html')).toContain('no failure in 6 runs of 2 combinations');
+    expect(textOf(one.path, 'summary.html')).toContain('no failure in 6 runs');
     expect(textOf(one.path, 'summary.md')).toContain('valid');
     expect(textOf('.', 'junit.xml')).toContain('<testcase name="partition"');
   });

@@ -3,7 +3,7 @@ import { exploreOptions } from '../../explore/options.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
-import { flagsFor, junitFlag, markdownFlag, quietFlag } from '../shared/flags.ts';
+import { flagsFor, junitFlag, markdownFlag, quietFlag, verboseFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
@@ -45,6 +45,7 @@ export default class Explore extends TestCommand {
     junit: junitFlag,
     markdown: markdownFlag,
     quiet: quietFlag,
+    verbose: verboseFlag,
   };
 
   static readonly commonFlags: CommonFlags = {
@@ -59,7 +60,7 @@ export default class Explore extends TestCommand {
 
   protected async test(publisher: Publisher): Promise<TestOutcome> {
     const line = await this.parse(Explore);
-    const { junit, markdown, scenario } = line.flags;
+    const { junit, markdown, scenario, verbose } = line.flags;
     await publisher.reserveFiles({ junit, markdown });
     const { exploreScenarios } = await import('../../explore/explore.ts');
     const { loadScenarios } = await import('../../explore/load-file.ts');
@@ -69,7 +70,7 @@ export default class Explore extends TestCommand {
     const { file } = line.args;
     const options = { ...givenOptions(line, exploreOptions), file, configured: project.test };
     const quiet = line.flags.quiet || this.jsonEnabled();
-    return await showExploration(quiet, async (progress) =>
+    return await showExploration({ quiet, verbose }, async (progress) =>
       exploreScenarios(file, await loadScenarios(file, scenario), {
         ...options,
         ...progress,

@@ -3,6 +3,7 @@ import type { ProgressOptions } from '../../api/progress-options.ts';
 import { createPinFormat, formatCommand } from '../../explore/inputs.ts';
 import { toPortable } from '../../explore/save.ts';
 import type { Exploration } from '../../core/run/exploration.ts';
+import { formatBriefExploration } from '../../reports/brief/exploration.ts';
 import { renderExplorationJunit } from '../../reports/exploration/junit.ts';
 import { renderExplorationMarkdown } from '../../reports/exploration/markdown.ts';
 import { formatExploration } from '../../reports/exploration/text.ts';
@@ -15,7 +16,7 @@ import { getExplorationOutcome } from '../../reports/exploration/outcome.ts';
 
 /** Runs an exploration with its progress, and returns its outcome. */
 export async function showExploration(
-  quiet: boolean,
+  { quiet, verbose }: { readonly quiet: boolean; readonly verbose: boolean },
   work: (progress: ProgressOptions<string>) => Promise<Exploration>,
 ): Promise<TestOutcome> {
   using undo = new DisposableStack();
@@ -23,22 +24,23 @@ export async function showExploration(
   undo.adopt(globalThis.console, (original) => (globalThis.console = original));
   globalThis.console = new Console(process.stderr);
   const describe = (text: string): string => text;
-  return createExplorationOutcome(await withProgress({ quiet, describe }, work));
+  return createExplorationOutcome(await withProgress({ quiet, describe }, work), verbose);
 }
 
-/** Creates the outcome of an exploration, whose text has a verdict for each scenario. */
-export function createExplorationOutcome(exploration: Exploration): TestOutcome {
+/** Creates the outcome of an exploration, whose verbose text has a verdict for each scenario. */
+export function createExplorationOutcome(exploration: Exploration, verbose: boolean): TestOutcome {
   const portable = toPortable(exploration);
   const formatPin = createPinFormat(exploration, getProgramName());
   const command = formatCommand(exploration.inputs, getProgramName());
   const { exitCode, reason } = getExplorationOutcome(portable);
-  const hasOwnHeadline = exploration.scenarios[0]?.valid === exploration.valid;
-  const text = formatExploration(exploration, { formatPin, color: wantsColor() });
+  const hasOwnHeadline = verbose && exploration.scenarios[0]?.valid === exploration.valid;
+  const whole = formatExploration(exploration, { formatPin, color: wantsColor() });
+  const brief = formatBriefExploration(exploration, formatPin, command);
   return {
     exitCode,
     reason,
     hasOwnHeadline,
-    text: hasOwnHeadline ? text : `\n${text}`,
+    text: verbose ? `${hasOwnHeadline ? '' : '\n'}${whole}` : brief,
     json: { ...exploration, exitCode },
     renderJunit: (outcome) => renderExplorationJunit(portable, formatPin, command, outcome),
     renderMarkdown: (outcome) => renderExplorationMarkdown(portable, formatPin, outcome),

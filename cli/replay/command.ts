@@ -89,7 +89,7 @@ export default class Replay extends TestCommand {
     if (kind === 'exploration') {
       const { replayExploration } = await import('../../explore/replay.ts');
       const { showExploration } = await import('../explore/output.ts');
-      return await showExploration(quiet || this.jsonEnabled(), (progress) =>
+      return await showExploration({ quiet: quiet || this.jsonEnabled(), verbose }, (progress) =>
         replayExploration(path, validated, progress),
       );
     }

@@ -1,6 +1,19 @@
+import { findMissingBudget } from '../../api/bugs/confirmation.ts';
 import type { ReplayResult } from '../../api/replay/replay.ts';
 import type { RunResult } from '../../api/run/run-result.ts';
 import { wilsonInterval } from '../../runner/verdict/confidence.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
+import { layOut, spacing, weights } from '../../reports/brief/layout.ts';
+import { isRepeat } from '../../reports/brief/repeats.ts';
+import {
+  type NextStep,
+  createListRow,
+  createLiteralRow,
+  createNextRow,
+  createRow,
+} from '../../reports/brief/rows.ts';
+import { formatBriefRun } from '../../reports/brief/run.ts';
+import { formatPath } from '../shared/project.ts';
 import { plural } from '../../reports/format.ts';
 import { buildCases } from '../../reports/junit.ts';
 import { formatClassName, junitDocument } from '../../reports/junit-document.ts';
@@ -22,7 +35,7 @@ import { formatFindingLines, listOtherFindings } from '../../reports/findings.ts
 import { formatMarkdownHeading } from '../../reports/headline.ts';
 import type { Run } from '../../core/run/run.ts';
 
-/** Creates the outcome of a replay. Its text is the summary of a single run, or one line for each of several. */
+/** Creates the outcome of a replay. Its text is about the run that decided it. */
 export function createReplayOutcome(
   replayed: ReplayResult,
   { command, verbose }: { readonly command: string; readonly verbose: boolean },
@@ -32,27 +45,17 @@ export function createReplayOutcome(
   // The reports for CI must not show the failure of a run that has only known bugs.
   const isExcused = worst?.valid === 'invalid' && valid !== 'invalid';
   const run = worst === undefined || isExcused ? undefined : withNodeNames(worst.run);
-  const only = times === 1 && reason === undefined ? worst : undefined;
-  // A list of runs shows that a failure recurred. Any other failure needs its story.
-  const isExplained = valid === 'invalid' && (reason !== undefined || times > runs.length);
-  // With other bugs, the headline and the story may be about different ones, so the run's own reason is shown.
-  const isSingleStory = isExplained && runs.length === 1 && (bug?.others.length ?? 0) === 0;
-  const lines = [
-    ...(only !== undefined || isSingleStory ? [] : listRuns(runs)),
-    ...(worst !== undefined && (only !== undefined || isExplained)
-      ? [formatSummary(worst.run, { brief: !verbose, omitsVerdict: true })]
-      : []),
-    ...(times > 1 || before !== undefined ? [formatRate(replayed)] : []),
-  ];
   const met = runs.every(({ thresholds }) => thresholds.every((each) => each.met));
-  const unwritten = runs.flatMap(({ problems }) => problems);
   const isSaved = runs.every(({ exitCode }) => exitCode !== exitCodes.error);
   const exitCode = exitCodeOf(valid, met);
   const report = { replayed, run, command };
-  return {
+  const outcome = {
     exitCode: isSaved ? exitCode : exitCodeAfterFailedWrite(exitCode),
-    reason: reason ?? (only && run?.results.reason) ?? formatRate(replayed),
-    text: [...lines, ...notes, ...unwritten].join('\n'),
+    reason: reason ?? (times === 1 ? run?.results.reason : undefined) ?? formatRate(replayed),
+  };
+  return {
+    ...outcome,
+    text: verbose ? formatVerbose(replayed, worst) : formatBrief(report, outcome),
     json: {
       schema: 2,
       times,
@@ -71,10 +74,58 @@ export function createReplayOutcome(
       notes,
       runs: runs.map(({ run }) => runJson(run)),
     },
-    renderJunit: (outcome) => renderReplayJunit(report, outcome),
-    renderMarkdown: (outcome) => renderReplayMarkdown(report, outcome),
+    renderJunit: (final) => renderReplayJunit(report, final),
+    renderMarkdown: (final) => renderReplayMarkdown(report, final),
     listNotices: () => (run === undefined ? [] : runNotices(run)),
   };
+}
+
+function listNotes({ runs, notes }: ReplayResult): string[] {
+  return [...runs.flatMap(({ problems }) => problems), ...notes];
+}
+
+function hasRate({ times, before }: ReplayResult): boolean {
+  return times > 1 || before !== undefined;
+}
+
+function formatVerbose(replayed: ReplayResult, worst: RunResult | undefined): string {
+  return [
+    ...listRuns(replayed.runs),
+    ...(worst === undefined ? [] : [formatSummary(worst.run, { omitsVerdict: true })]),
+    ...(hasRate(replayed) ? [formatRate(replayed)] : []),
+    ...listNotes(replayed),
+  ].join('\n');
+}
+
+function formatBrief(report: ReplayReport, outcome: Outcome): string {
+  const { replayed, run } = report;
+  const rate = formatRate(replayed);
+  const notes = listNotes(replayed).filter((note) => !isRepeat(note, outcome.reason));
+  const additions = [
+    createRow('rate', hasRate(replayed) && rate !== outcome.reason ? rate : '', weights.caveat),
+    createListRow('note', notes, weights.evidence),
+  ];
+  const next = chooseNextStep(report);
+  if (run !== undefined) return formatBriefRun(run, { outcome, additions, next });
+  const saved = replayed.runs.slice(0, 1);
+  const reports = saved.map(({ path }) => createLiteralRow('report', `${path}/report.html`));
+  return layOut(outcome, [spacing, ...additions, ...reports, createNextRow(next)]);
+}
+
+function chooseNextStep({ replayed, run, command }: ReplayReport): NextStep {
+  const { valid, confirmation, runs } = replayed;
+  if (valid === 'invalid' && run !== undefined)
+    return { command, purpose: 'once you have fixed the bug, to confirm that' };
+  const budget = confirmation && findMissingBudget(confirmation);
+  if (valid !== 'valid' && budget !== undefined) {
+    const unlimited = command.replace(/ --budget[ =]\S+/u, '');
+    return { command: `${unlimited} --budget ${budget}`, purpose: 'confirms the fix' };
+  }
+  if (valid !== 'valid') return { command, purpose: 'tries again' };
+  const [{ plan } = {}] = runs;
+  const system = plan?.systemFile === undefined ? plan?.system : formatPath(plan.systemFile.path);
+  const words = ['dtest', 'campaign', ...(system === undefined ? [] : [shellQuote(system)])];
+  return { command: words.join(' '), purpose: 'searches for other bugs' };
 }
 
 /** Returns the run that decided the verdict. One that shows only known bugs decides nothing. */
@@ -133,9 +184,8 @@ interface ReplayReport {
 }
 
 function listRemarks({ replayed }: ReplayReport): string[] {
-  const { reason, times, before, notes } = replayed;
-  const hasRate = reason === undefined || times > 1 || before !== undefined;
-  const rate = hasRate ? [formatRate(replayed)] : [];
+  const { reason, notes } = replayed;
+  const rate = reason === undefined || hasRate(replayed) ? [formatRate(replayed)] : [];
   return [...(reason === undefined ? [] : [reason]), ...rate, ...notes];
 }
 

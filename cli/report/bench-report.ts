@@ -6,6 +6,10 @@ import type { CommandOutcome } from '../shared/outcome.ts';
 import { hasComparableSubjects } from '../../benchmark/run/baseline.ts';
 import { wantsColor } from '../shared/color.ts';
 import { compareSubjects, renderReport } from '../../benchmark/run/render.ts';
+import { benchToSide } from '../../benchmark/compare/bench-side.ts';
+import { formatHeadline } from '../../reports/headline.ts';
+import { formatBriefBench } from '../bench/brief-text.ts';
+import { getBenchOutcome } from '../bench/output.ts';
 import { formatBench } from '../bench/result-text.ts';
 
 /** Regenerates the report of a saved benchmark from its measurements. */
@@ -17,10 +21,16 @@ export async function reportBench(
   const problem = await renderReport(bench, { path });
   if (open && problem === null) await openInBrowser(join(path, 'bench-report.html'));
   const comparison = hasComparableSubjects(bench) ? compareSubjects(bench, path) : null;
-  const outcome = { path, comparison, interrupted: false, problem, color: wantsColor(), verbose };
+  const outcome = { path, comparison, interrupted: false, problem, color: wantsColor() };
+  const { valid } = benchToSide(bench, { label: '', path, named: true });
+  const verdict = getBenchOutcome({ ...bench, valid, comparison, notCompared: null }, false);
+  const brief = [
+    formatHeadline(verdict, wantsColor()),
+    formatBriefBench(bench, outcome, verdict, []),
+  ];
   const exitCode = problem === null ? exitCodes.valid : exitCodes.error;
   return {
-    text: formatBench(bench, outcome),
+    text: verbose ? formatBench(bench, outcome) : brief.join('\n'),
     json: { path, ...bench, ...(comparison === null ? {} : { comparison }) },
     exitCode,
   };

@@ -53,7 +53,7 @@ async function reportExploration(path: string, { open }: ReportRequest): Promise
   const exploration = await readExploration(path);
   const unwritten = await writeReports(exploration);
   if (open && unwritten.length === 0) await openInBrowser(join(path, 'report.html'));
-  return { ...createExplorationOutcome(exploration), exitCode: exitCodes.valid, unwritten };
+  return { ...createExplorationOutcome(exploration, true), exitCode: exitCodes.valid, unwritten };
 }
 
 async function reportRun(

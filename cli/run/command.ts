@@ -86,7 +86,7 @@ export default class Run extends TestCommand {
     const { runAndAnnounce } = await import('../../api/run/run.ts');
     const { assertVerifiable, verifyRun } = await import('../../api/run/verify.ts');
     const { createRunOutcome } = await import('./output.ts');
-    const { listNextStep } = await import('./next-step.ts');
+    const { chooseNextStep } = await import('./next-step.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeRun } = await import('../shared/progress-line.ts');
     const options = givenOptions(line, runOptions) as RunOptions & RunFlags;
@@ -108,8 +108,7 @@ export default class Run extends TestCommand {
     const { nodes, set } = options;
     const common = formatArguments(tryOptions, { nodes, set });
     const test = { system: system ?? run.plan.system, workload, flags: common };
-    const isOpen = interrupted && run.results.valid !== 'invalid';
-    const next = isOpen ? [] : await listNextStep(run, test);
-    return createRunOutcome(run, { verbose, notes: [...verified, ...problems, ...next] });
+    const next = await chooseNextStep(run, test);
+    return createRunOutcome(run, { verbose, notes: [...verified, ...problems], next });
   }
 }

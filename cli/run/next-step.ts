@@ -2,7 +2,8 @@ import { findSystem } from '../../api/registry/find-system.ts';
 import { whyNotSimulatedByCommand } from '../../api/worlds/compatibility.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { Run } from '../../core/run/run.ts';
-import { oneLine } from '../../reports/markup/one-line.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
+import type { NextStep } from '../../reports/brief/rows.ts';
 import { formatReplayCommand } from '../../reports/replay-command.ts';
 import { getProgramName } from '../shared/program-name.ts';
 
@@ -15,28 +16,30 @@ export interface GivenTest {
 }
 
 /**
- * Lists the line that names the command after a run: `replay` after a failure, and for a system file
- * `try` if the client did not work, and `campaign` after a valid run.
+ * Chooses the command after a run: `replay` after a failure, `try` if the client of a system file did not
+ * work, `campaign` after a valid run, and otherwise the run's own.
  */
-export async function listNextStep(run: Run, given: GivenTest): Promise<string[]> {
+export async function chooseNextStep(run: Run, given: GivenTest): Promise<NextStep> {
   const { plan, results } = run;
-  const replay = formatReplayCommand(run);
-  if (replay !== null) return [`next       ${oneLine(replay, 600)}   # after a fix, to confirm it`];
-  if (plan.systemFile === undefined) return [];
-  const format = (command: string, flags: readonly string[], purpose: string): string[] => {
+  if (results.valid === 'invalid') {
+    const command = formatReplayCommand(run) ?? run.command;
+    return { command, purpose: 'repeats the failure, or confirms a fix' };
+  }
+  const propose = (command: string, flags: readonly string[], purpose: string): NextStep => {
     const words = [command, given.system, ...given.flags, ...flags].map(shellQuote).join(' ');
-    return [`next       ${getProgramName()} ${oneLine(words, 2000)}   # ${purpose}`];
+    return { command: `${getProgramName()} ${words}`, purpose };
   };
+  const again = { command: run.command, purpose: 'repeats this run' };
   const baseline = results.verdict.parts?.find(({ checker }) => checker === 'baseline');
-  if (results.valid === 'unknown' && baseline?.valid === 'unknown')
-    return format('try', [], 'shows each request and its response');
-  if (results.valid !== 'valid') return [];
+  if (plan.systemFile !== undefined && baseline?.valid === 'unknown')
+    return propose('try', [], 'shows each request and its response');
+  if (results.exitCode !== exitCodes.valid) return again;
   const workload = given.workload === undefined ? [] : ['--workloads', given.workload];
   // The file may have been moved during the run, which must not cost the verdict.
   const system = await findSystem(given.system).catch(() => null);
-  if (system === null) return [];
+  if (system === null || plan.world === 'existing') return again;
   if ((await whyNotSimulatedByCommand(system)) === null)
-    return format('campaign', [...workload, '--time-limit', '10m'], 'many seeds, in the simulator');
-  if (plan.world !== 'local' && plan.world !== 'docker') return [];
-  return format('campaign', [...workload, '--world', plan.world, '--seeds', '1..10'], 'more seeds');
+    return propose('campaign', [...workload, '--time-limit', '10m'], 'many runs, in the simulator');
+  if (plan.world !== 'local' && plan.world !== 'docker') return again;
+  return propose('campaign', [...workload, '--world', plan.world, '--seeds', '1..10'], 'more runs');
 }

@@ -1,33 +1,34 @@
 import type { Run } from '../../core/run/run.ts';
+import { keep, weights } from '../../reports/brief/layout.ts';
+import { type NextStep, createListRow } from '../../reports/brief/rows.ts';
+import { formatBriefRun } from '../../reports/brief/run.ts';
 import { renderRunJunit } from '../../reports/junit.ts';
 import { markdownText } from '../../reports/markdown.ts';
 import { createNodeNamer, withNodeNames } from '../../reports/node-names.ts';
 import { formatSummary } from '../../reports/summary.ts';
-import { explainTerms } from '../../reports/terms.ts';
 import { runNotices } from '../shared/ci/notices.ts';
-import { wantsColor } from '../shared/color.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { runJson } from './run-json.ts';
 
-/** Creates the outcome of a run. The notes are printed after its summary. */
-export function createRunOutcome(
-  run: Run,
-  { verbose, notes }: { readonly verbose: boolean; readonly notes: readonly string[] },
-): TestOutcome {
+interface RunOutput {
+  readonly verbose: boolean;
+  /** What the command has to add, such as a file that it could not write. */
+  readonly notes: readonly string[];
+  readonly next?: NextStep | undefined;
+}
+
+/** Creates the outcome of a run. */
+export function createRunOutcome(run: Run, { verbose, notes, next }: RunOutput): TestOutcome {
   const named = withNodeNames(run);
   return {
     exitCode: named.results.exitCode,
     reason: named.results.reason,
     get text() {
-      const options = {
-        color: wantsColor(),
-        brief: !verbose,
-        omitsVerdict: true,
-        omitsReplay: true,
-      };
-      const summary = formatSummary(run, options);
-      const terms = run.results.valid === 'valid' ? [] : explainTerms(summary);
-      return [summary, ...terms, ...formatKeptCluster(run), ...notes].join('\n');
+      const kept = formatKeptCluster(run);
+      if (verbose)
+        return [formatSummary(run, { omitsVerdict: true }), ...kept, ...notes].join('\n');
+      const additions = [createListRow('note', notes, weights.caveat), keep(kept)];
+      return formatBriefRun(run, { additions, next });
     },
     json: runJson(run),
     renderJunit: (outcome) => renderRunJunit(named, outcome),

@@ -13,7 +13,7 @@ export const quietFlag = Flags.boolean({
 export const verboseFlag = Flags.boolean({
   default: false,
   helpGroup: 'Output',
-  description: 'Also print the details that are otherwise only in the report.',
+  description: 'Print all details, instead of a summary that fits on one screen.',
 });
 
 export const allCellsFlag = Flags.boolean({

@@ -82,7 +82,8 @@ function resolvePaths({ path, values }: ConfigFile): ConfigValues {
   return { ...values, ...(Object.fromEntries(resolved) as ConfigValues) };
 }
 
-function formatPath(path: string): string {
+/** Formats a path as a user would type it here. */
+export function formatPath(path: string): string {
   const typed = relative('.', path);
   return typed.startsWith('../') ? typed : `./${typed}`;
 }

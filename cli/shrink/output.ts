@@ -6,9 +6,13 @@ import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { plural } from '../../reports/format.ts';
 import { summarizeExperiment } from '../../reports/explanation/lead.ts';
-import { formatSummary } from '../../reports/summary.ts';
+import { createLiteralRow } from '../../reports/brief/rows.ts';
+import { formatBriefRun } from '../../reports/brief/run.ts';
+import { formatDebugCommand } from '../../reports/debug-command.ts';
+import { formatHeadline } from '../../reports/headline.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
+import { wantsColor } from '../shared/color.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 import { describeRun } from '../shared/progress-line.ts';
 import { formatChangesTable } from './changes-table.ts';
@@ -21,6 +25,7 @@ export function outputShrink(shrunk: ShrunkRun | ShrunkHistory): CommandOutcome 
 
 function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun): CommandOutcome {
   const { shrunkFrom, runs, isMinimal, signature, recurrence, schedulePath } = shrunk;
+  const debug = formatDebugCommand(run.run);
   const text = [
     `shrunk  ${shrunkFrom} in ${runs} runs${isMinimal ? '' : '; the budget is exhausted, so a larger --budget may shrink it further'}`,
     `fails   ${labelFailureKind(signature)}`,
@@ -41,8 +46,14 @@ function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun):
     '',
     formatChangesTable(before, after),
     '',
-    formatSummary(run.run, { brief: true }),
-    ...(schedulePath === undefined ? [] : [`schedule   ${schedulePath}`]),
+    formatHeadline(run, wantsColor()),
+    formatBriefRun(run.run, {
+      additions: schedulePath === undefined ? [] : [createLiteralRow('schedule', schedulePath)],
+      next:
+        debug === null
+          ? { command: `dtest replay ${shellQuote(run.path)}`, purpose: 'repeats the shrunk run' }
+          : { command: debug, purpose: 'stops in a debugger before the mistake' },
+    }),
   ].join('\n');
   const json = {
     schema: 2,

@@ -35,7 +35,7 @@ export function defineJourneys(world: 'docker' | 'local'): void {
         : { raft: readme.run, paxos: `${readme.run} --system paxos` };
     for (const [system, command] of Object.entries(commands)) {
       const output = await project.run(`${setPath}\n${command}`);
-      expect(output).toMatch(/^✓ VALID[^]*^without faults .*\nunder faults [^]*held clients back/m);
+      expect(output).toMatch(/^✓ VALID[^]*^without faults .*\nunder faults /m);
       expect(readPlan(project)).toMatchObject({ system, world, nodes: 5 });
       const { faults } = JSON.parse(project.read('store/latest/results.json')) as Results;
       const effective = faults.filter(({ effective }) => effective > 0).map(({ fault }) => fault);
@@ -112,7 +112,7 @@ function defineExamples(createProject: (name: string) => Promise<Project>): void
       'server.js': readPage('examples/key-value/server.js'),
       'kv.system.ts': /^```ts\n([^]*?)^```/m.exec(readPage('README.md'))?.[1] ?? '',
     });
-    expect(await project.run(readme.tryOwnSystem)).toContain('✓ write 1, then read: 1');
+    expect(await project.run(readme.tryOwnSystem)).toContain('the system file works');
     expect(await project.run(readme.ownSystem, 1)).toContain('not linearizable');
     expect(await project.run(readme.campaign, 1)).toContain('dropped the unsynced file');
   });
@@ -132,7 +132,7 @@ async function reproduceAsInReadme(project: Project): Promise<void> {
   expect(await project.run(gate, 1)).toContain('not linearizable');
   expect(project.read('junit.xml')).toContain('<failure');
   await project.run(keepRun);
-  expect(await project.run(replay, 1)).toMatch(/^failed \d of 4 times/m);
+  expect(await project.run(replay, 1)).toMatch(/failed \d of 4 times/);
   expect(await project.run(confirmFix)).toMatch(/times before, and 0 of \d+ now/);
 }
 

@@ -4,8 +4,9 @@ import { shellQuote } from '../../core/host/shell-quote.ts';
 import { tryOptions } from '../../api/try/options.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
+import { wantsColor } from '../shared/color.ts';
 import { getProgramName } from '../shared/program-name.ts';
-import { flagsFor, quietFlag } from '../shared/flags.ts';
+import { flagsFor, quietFlag, verboseFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import { assertOneSystem } from '../shared/system-file.ts';
 import type { CommonFlags } from '../shared/help.ts';
@@ -45,6 +46,7 @@ export default class Try extends BaseCommand {
     }),
     ...flagsFor(tryOptions),
     quiet: quietFlag,
+    verbose: verboseFlag,
   };
 
   static readonly commonFlags: CommonFlags = {
@@ -88,12 +90,13 @@ export default class Try extends BaseCommand {
     const exitCode = exitCodes[tried.valid];
     const format = (flags: typeof options): string =>
       [system, ...formatArguments(tryOptions, flags)].map(shellQuote).join(' ');
-    const text = formatTryResult(
-      tried,
-      format({ ...options, apply: undefined }),
-      getProgramName(),
-      format({ set: options.set }),
-    );
+    const text = formatTryResult(tried, {
+      program: getProgramName(),
+      given: format({ ...options, apply: undefined }),
+      givenToExplore: format({ set: options.set }),
+      verbose: line.flags.verbose || project.output.verbose === true,
+      color: wantsColor(),
+    });
     return this.finish({ text, json: { ...tried, exitCode }, exitCode });
   }
 }

@@ -10,17 +10,20 @@ const links: TryCheck = {
   result: 'unclear',
 };
 
+const given = './kv.ts --set a=b';
+const output = { program: 'npx dtest', given, givenToExplore: given, verbose: false, color: false };
+
 function lastLine(change: Partial<TryResult>): string | undefined {
   const common = { valid: 'unknown', system: 'kv', world: 'local', nodes: 3, logs: {} } as const;
   const tried = { ...common, findings: [links], workloads: ['register'], ...change };
-  return formatTryResult(tried, './kv.ts --set a=b', 'npx dtest').split('\n').at(-1);
+  return formatTryResult(tried, output).split('\n').at(-1)?.replace(/ +#.*/u, '');
 }
 
 it('suggests the next command, with faults that the system supports', () => {
-  const run = 'next: npx dtest run register --system ./kv.ts --set a=b';
+  const run = 'next       npx dtest run register --system ./kv.ts --set a=b';
   expect(lastLine({})).toBe(run);
   expect(lastLine({ findings: [{ ...links, nemesis: 'kill' }] })).toBe(`${run} --nemesis kill`);
   const wrong: TryCheck = { ...links, result: 'wrong', nemesis: 'kill' };
-  const again = '1 to fix, then: npx dtest try ./kv.ts --set a=b';
+  const again = 'next       npx dtest try ./kv.ts --set a=b';
   expect(lastLine({ valid: 'invalid', findings: [wrong] })).toBe(again);
 });

@@ -3,34 +3,129 @@ import { type Exchange, type TryCheck, listApplicable } from '../../api/try/try-
 import type { TryResult } from '../../api/try/try-system.ts';
 import { findFirstError } from '../../core/cluster/log-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
-import { plural } from '../../reports/format.ts';
+import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
+import { type Block, keep, layOut, spacing, weights } from '../../reports/brief/layout.ts';
+import {
+  type NextStep,
+  createListRow,
+  createNextRow,
+  createRow,
+  createUntriedRow,
+  fitText,
+} from '../../reports/brief/rows.ts';
+import { count, plural } from '../../reports/format.ts';
+import { formatHeadline } from '../../reports/headline.ts';
+import { screenWidth } from '../../reports/wrap.ts';
 
 const signs = { good: '✓', wrong: '✗', unclear: '?', skipped: '-' } as const;
+/** One fault of a program often fails two checks. Each further one may lengthen the output by this much. */
+const linesPerCheck = 8;
 
-/**
- * Formats the result of `dtest try`: one line per check, advice for failures, and the next command.
- * `given` is the system and flags from the command line, and `givenToExplore` those that
- * `dtest explore` also takes.
- */
-export function formatTryResult(
-  tried: TryResult,
-  given: string,
-  program: string,
-  givenToExplore = given,
-): string {
+export interface TryOutput {
+  /** Such as `npx dtest`. */
+  readonly program: string;
+  /** The system and the flags from the command line. */
+  readonly given: string;
+  /** Those of them that `dtest explore` also takes. */
+  readonly givenToExplore: string;
+  /** Whether to list the checks that passed, too. */
+  readonly verbose: boolean;
+  readonly color: boolean;
+}
+
+/** Formats the result of `dtest try`: its verdict, the checks that need attention, and the next command. */
+export function formatTryResult(tried: TryResult, output: TryOutput): string {
   const findings = nameNodesInData(tried.findings, tried);
+  const outcome = summarize(tried);
+  const open = findings.filter(({ result }) => result === 'wrong' || result === 'unclear');
+  const logs = findings.some(isUnexplained) ? formatLogs(tried) : [];
+  const checks = output.verbose
+    ? [keep([...findings.flatMap(formatCheck), ...logs])]
+    : [...open.map(createCheckBlock), createLogBlock(logs)];
+  const blocks = [
+    spacing,
+    ...checks,
+    spacing,
+    createListRow('note', listNotes(tried), weights.caveat),
+    createRow('tested', describeTest(tried), weights.context),
+    createUntriedRow(listUntried(tried, output), 3),
+    createNextRow(chooseNextStep(tried, output)),
+  ];
+  const extraLines = output.verbose ? Infinity : linesPerCheck * Math.max(0, open.length - 2);
+  return `${formatHeadline(outcome, output.color)}\n${layOut(outcome, blocks, extraLines)}`;
+}
+
+function summarize({ valid, findings }: TryResult): Outcome {
+  const made = findings.filter(({ result }) => result !== 'skipped');
+  const countOf = (wanted: TryCheck['result']): number =>
+    made.filter(({ result, isApplied }) => result === wanted && isApplied !== true).length;
+  const checks = plural(made.length, 'check');
+  const reasons = {
+    valid: `the system file works: all ${checks} passed`,
+    invalid: `${count(countOf('wrong'))} of ${checks} of the system file failed`,
+    unknown: `${count(countOf('unclear'))} of ${checks} had no clear result, so a run may test less than it appears to`,
+  };
+  const edits = listEdits(findings);
+  const isApplied = findings.some((each) => each.isApplied === true);
+  const written = isApplied ? `; wrote ${plural(edits.length, 'edit')} to ${edits[0]?.file}` : '';
+  return { exitCode: exitCodes[valid], reason: reasons[valid] + written };
+}
+
+function listEdits(findings: readonly TryCheck[]): NonNullable<TryCheck['edit']>[] {
+  return listApplicable(findings).flatMap(({ edit }) => edit ?? []);
+}
+
+/** The first exchanges of a check prepare it, and the last one has the result. */
+function createCheckBlock(check: TryCheck): Block {
+  const { exchanges = [] } = check;
+  const forms = [exchanges, exchanges.slice(-2), exchanges.slice(-1), []].map((some) =>
+    formatCheck({ ...check, exchanges: some }).flatMap((line) => {
+      const indent = line.startsWith(' ') ? 4 : 0;
+      const lines = fitText(line, /^ +[<>] /u.test(line) ? 2 : 8, screenWidth - 4);
+      return lines.map((each, at) => `${' '.repeat(at === 0 ? indent : 4)}${each}`);
+    }),
+  );
+  return { forms, weight: weights.evidence };
+}
+
+/** The nodes of one system mostly log the same, so the first one is enough. */
+function createLogBlock(lines: readonly string[]): Block {
+  const next = lines.findIndex((line, at) => at > 0 && !line.startsWith(' '));
+  return { forms: [lines, next < 0 ? lines : lines.slice(0, next), []], weight: weights.advice };
+}
+
+function describeTest({ system, world, nodes }: TryResult): string {
+  return `${system} (${world}, ${plural(nodes, 'node')}), with one request at a time`;
+}
+
+function listNotes({ findings, worldFallback, valid }: TryResult): string[] {
+  const hasProposal = listEdits(findings).length > 0 && !findings.some((each) => each.isApplied);
+  const isStuck = valid === 'invalid' && !hasProposal && !findings.some(needsFix);
   return [
-    ...findings.flatMap(formatCheck),
-    ...(findings.some(isUnexplained) ? formatLogs(tried) : []),
-    ...(tried.worldFallback === undefined
+    ...(hasProposal ? ['The checks after a proposed edit ran with that edit.'] : []),
+    ...(isStuck ? ['dtest has no further edit to propose. A run may meet the same failures.'] : []),
+    ...(worldFallback === undefined ? [] : [worldFallback]),
+  ];
+}
+
+function listUntried(tried: TryResult, { verbose }: TryOutput): string[] {
+  const { findings, notSimulated, scenarios = [], workloads } = tried;
+  const skipped = verbose ? [] : findings.filter(({ result }) => result === 'skipped');
+  const isExploredNext = workloads.length === 0 || scenarios.length === 0;
+  return [
+    ...(notSimulated === undefined
       ? []
-      : ['', `warning: ${oneLine(tried.worldFallback, 800)}`]),
-    ...(tried.notSimulated === undefined
+      : [`the simulator (it cannot run this system: ${notSimulated})`]),
+    ...skipped.map(({ did, came }) => `${did} (${came})`),
+    ...(isExploredNext
       ? []
-      : ['', `note: the simulator cannot run this system: ${oneLine(tried.notSimulated, 800)}`]),
-    '',
-    formatNextStep(tried, given, program, givenToExplore),
-  ].join('\n');
+      : [`${plural(scenarios.length, 'scenario')} (dtest explore runs them)`]),
+    'concurrent clients under faults',
+  ];
+}
+
+function needsFix({ result, concernsService, isApplied }: TryCheck): boolean {
+  return result === 'wrong' && concernsService !== true && isApplied !== true;
 }
 
 function isUnexplained({ result, change }: TryCheck): boolean {
@@ -80,7 +175,7 @@ function formatLogs(tried: TryResult): readonly string[] {
     .filter(([, log]) => log.some((line) => line !== ''))
     .flatMap(([node, log]) => {
       const error = findFirstError(log.slice(0, -3));
-      const lines = [...(error === undefined ? [] : [error, '…']), ...log.slice(-3)];
+      const lines = [...(error === undefined ? [] : [error, '…']), ...new Set(log.slice(-3))];
       return [
         `log of ${nameNodesInData(node, tried)}, ${error === undefined ? '' : 'first error and '}last lines:`,
         ...lines.map((line) => `    ${oneLine(line)}`),
@@ -88,34 +183,30 @@ function formatLogs(tried: TryResult): readonly string[] {
     });
 }
 
-function formatNextStep(
-  { valid, findings, workloads, scenarios }: TryResult,
-  given: string,
-  program: string,
-  givenToExplore: string,
-): string {
-  const wrong = findings.filter(
-    (each) => each.result === 'wrong' && each.concernsService !== true && each.isApplied !== true,
-  );
-  const edits = listApplicable(findings).flatMap(({ edit }) => edit ?? []);
-  const isApplied = findings.some((each) => each.isApplied === true);
-  const applied = isApplied ? `Wrote ${plural(edits.length, 'edit')} to ${edits[0]?.file}.\n` : '';
-  if (edits.length > 0 && !isApplied)
-    return `The checks after a proposed edit ran with that edit.\nnext: ${program} try ${given} --apply   # write ${plural(edits.length, 'edit')} to the file`;
-  if (wrong.length > 0) return `${applied}${wrong.length} to fix, then: ${program} try ${given}`;
+function chooseNextStep(
+  { findings, workloads, scenarios }: TryResult,
+  { program, given, givenToExplore }: TryOutput,
+): NextStep {
+  const edits = listEdits(findings);
+  if (edits.length > 0 && !findings.some((each) => each.isApplied === true)) {
+    const purpose = `writes ${plural(edits.length, 'edit')} to the file`;
+    return { command: `${program} try ${given} --apply`, purpose };
+  }
+  if (findings.some(needsFix))
+    return { command: `${program} try ${given}`, purpose: 'once you have fixed that' };
   const [workload] = workloads;
-  const explore =
-    scenarios && `${program} explore ${givenToExplore}   # ${plural(scenarios.length, 'scenario')}`;
-  if (workload === undefined && explore !== undefined) return `${applied}next: ${explore}`;
-  if (workload === undefined)
-    return `no workload fits its operations yet; ${program} list workloads says what each needs`;
+  if (workload === undefined && scenarios !== undefined) {
+    const purpose = `runs ${plural(scenarios.length, 'scenario')}`;
+    return { command: `${program} explore ${givenToExplore}`, purpose };
+  }
+  if (workload === undefined) {
+    const purpose = 'none fits the client yet; this lists the operations that each needs';
+    return { command: `${program} list workloads`, purpose };
+  }
   const nemesis = findings.find((finding) => finding.nemesis !== undefined)?.nemesis;
   const faults = nemesis === undefined ? '' : ` --nemesis ${nemesis}`;
-  const summary =
-    valid === 'invalid'
-      ? 'dtest has no further edit to propose. A run can follow, but it may meet the same failures.\n'
-      : '';
-  return `${applied}${summary}next: ${program} run ${workload} --system ${given}${faults}${explore === undefined ? '' : `\nor:   ${explore}`}`;
+  const command = `${program} run ${workload} --system ${given}${faults}`;
+  return { command, purpose: 'the first real test' };
 }
 
 /** A node's responses and logs may contain control characters. */

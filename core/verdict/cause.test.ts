@@ -9,7 +9,7 @@ const damage = { ...file, kind: 'damage', origin: 'power loss' } as const;
 
 it.each<[string, CauseLink]>([
   ['before any fault', { kind: 'no-fault' }],
-  ['with no recorded link to a fault', { kind: 'unlinked', faults: 3 }],
+  ['after one or more faults', { kind: 'unlinked', faults: 3 }],
   [
     'at a node that was cut off (partition fault)',
     { kind: 'fault', relation: 'cut-off', atNs: 0, fault: { faultId: 0, name: 'partition' } },

@@ -211,7 +211,7 @@ export function describeLink(link: CauseLink): string {
     case 'no-fault':
       return 'before any fault';
     case 'unlinked':
-      return 'with no recorded link to a fault';
+      return 'after one or more faults';
     case 'fault':
       return `${relationClauses[link.relation]} (${link.fault.name} fault)`;
     case 'damage':

@@ -19,7 +19,7 @@ export function buildBenchTable(rows: readonly MeasuredCell[]): Table<MeasuredCe
   return {
     rows,
     columns: [
-      { title: 'cell', kind: 'header', cell: describe },
+      { title: 'measured', kind: 'header', cell: describe },
       rateColumn,
       metric('range', ({ throughput }) => formatRange(throughput)),
       metric('p50', ({ p50Ms }) => describeDuration(p50Ms)),

@@ -60,9 +60,9 @@ export function listBugFacts(bug: BugSummary): (readonly [label: string, text: s
   const rows = [
     ['seen', example && `seed ${example.seed}: ${example.reason}`],
     ['cause', experiment && summarizeExperiment(experiment)],
-    ...calls.map((call) => ['call', describeCallWithStack(call)] as const),
+    ...calls.map((call) => ['where', describeCallWithStack(call)] as const),
     ...otherExamples.map((other) => ['also', describeOtherExample(other)] as const),
-    ['needs', describeNeeds(bug)],
+    ['faults', describeNeeds(bug)],
     ['symptom', describeSymptom(bug)],
     ['covers', file && describeCoverage({ ...bug, needs: bug.faultClasses })],
     ['avoided', describeAvoidance(bug)],
@@ -82,7 +82,10 @@ function describeCallWithStack(call: CauseCall): string {
 /** The faults of a plan leave out the restarts of the final check, which the classes include. */
 function describeNeeds({ needs, faultClasses = [], file }: BugSummary): string | undefined {
   if (needs === undefined) return undefined;
-  const faults = needs.length === 0 ? 'no fault' : `at most ${joinWithAnd(needs)}`;
+  const faults =
+    needs.length === 0
+      ? 'one run had no fault before it'
+      : `one run had only ${joinWithAnd(needs)} before it`;
   return faultClasses.length === 0 || file !== undefined
     ? faults
     : `${faults}; every failure came after ${labelClasses(faultClasses)}`;
@@ -214,9 +217,9 @@ export function findRememberCommand(
   return path === null ? undefined : `dtest remember ${formatBugAddress(path, bugNumber)}`;
 }
 
-/** Formats the facts and the commands of a bug as lines, except for those with a `hidden` label. */
-export function formatBugLines(bug: BugSummary, hidden: readonly string[] = []): string[] {
-  return [...listBugFacts(bug), ...listBugCommands(bug)]
-    .filter(([label]) => !hidden.includes(label))
-    .map(([label, text]) => `${label.padEnd('reproduce'.length)}  ${oneLine(text, 2000)}`);
+/** Formats the facts and the commands of a bug as lines. */
+export function formatBugLines(bug: BugSummary): string[] {
+  return [...listBugFacts(bug), ...listBugCommands(bug)].map(
+    ([label, text]) => `${label.padEnd('reproduce'.length)}  ${oneLine(text, 2000)}`,
+  );
 }

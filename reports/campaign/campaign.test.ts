@@ -164,15 +164,9 @@ describe('the other campaign reports', () => {
     expect(formatCampaign({ ...cut, path: 'my store/x' })).toContain("--resume 'my store/x'");
     expect(formatCampaign(sampleCampaign)).not.toContain('--resume');
   });
-
-  it('keeps every bug in its brief form', () => {
-    const bugs = Array.from({ length: 15 }, (_, at) => ({ ...bug, title: `cause ${at}` }));
-    const text = formatCampaign({ ...sampleCampaign, bugs }, { brief: true });
-    expect(text.match(/cause \d+/g)).toHaveLength(15);
-  });
 });
 
-it('the brief text says what was excused and why, and the page has the findings', async () => {
+it('the whole text and the page list what was excused', async () => {
   const excuse = (kind: string, why: string) =>
     ({ ...sampleCampaign.failures[0]!, status: 'excused', kind, count: 2, excuse: why }) as const;
   const otherFindings = [
@@ -181,11 +175,6 @@ it('the brief text says what was excused and why, and the page has the findings'
     excuse('exit in write', 'a call failed'),
     excuse('outage', 'a disk was wiped'),
   ];
-  const text = formatCampaign({ ...quiet, otherFindings }, { brief: true });
-  expect(text.match(/^excused .*/gmu)).toEqual([
-    'excused    exit in write (3 findings), most often because a call failed',
-    'excused    exit in sync (2 findings), because a call failed',
-    'excused    outage (2 findings), because a disk was wiped',
-  ]);
+  expect(formatCampaign({ ...quiet, otherFindings })).toContain('excused: exit in write');
   expect(await renderCampaignPage({ ...quiet, otherFindings })).toContain('exit in write');
 });

@@ -16,7 +16,7 @@ import { describeCount, labelBug, listBugCommands, listBugFacts, statusLabels } 
 import { formatTotals } from './text.ts';
 import { formatCodeCoverage, formatHints } from './code-coverage.ts';
 import { formatStorageCalls, formatUntriedCalls } from './storage-calls.ts';
-import { describeUntried } from './untried.ts';
+import { listCampaignUntried } from './untried.ts';
 import { formatRecoverySentences } from './recovery.ts';
 
 const maxGroups = 20;
@@ -36,7 +36,7 @@ export function renderCampaignMarkdown(
     ...section('Inconclusive', unknowns),
     ...section('Other findings', listOtherGroups(summary)),
     formatMarkdownTable(buildCampaignFaultTable(summary)),
-    ...describeUntried(summary.obligations ?? []).map((each) => `Not tried: ${cell(each, 500)}`),
+    ...listCampaignUntried(summary).map((each) => `Not tried: ${cell(each, 500)}`),
     ...formatRecoverySentences(summary).map((sentence) => cell(sentence, 1000)),
     ...formatStorageCalls(summary).map((line) => `Storage: ${cell(line, 500)}`),
     ...formatUntriedCalls(summary).map((line) => cell(line, 2000)),

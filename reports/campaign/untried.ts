@@ -1,4 +1,7 @@
 import { describeOpen, listOpen } from '../../core/verdict/obligations.ts';
+import { shorten } from '../../core/visible-text.ts';
+import { plural } from '../format.ts';
+import { describeWaiver } from '../waivers.ts';
 import type { Markup } from '../markup/markup.ts';
 import { renderList, renderSection } from '../page/elements.ts';
 import type { CampaignEntry, CampaignSummary } from '../../core/run/campaign-summary.ts';
@@ -22,8 +25,19 @@ export function describeUntried(
   );
 }
 
+/** Lists the open entries of a campaign's record, and the demands that some of its runs did not make. */
+export function listCampaignUntried(summary: CampaignSummary): string[] {
+  const { obligations = [], waived = [], combinations } = summary;
+  const hasOneSystem = new Set(combinations.map(({ system }) => system)).size === 1;
+  const waivers = waived.map((waiver) => {
+    const system = hasOneSystem ? '' : ` of ${shorten(waiver.system, 60)}`;
+    return describeWaiver(waiver, `in ${plural(waiver.runs, 'run')}${system}, `);
+  });
+  return [...describeUntried(obligations), ...waivers];
+}
+
 /** Returns `null` if the campaign has tried everything. */
-export function renderUntriedSection({ obligations = [] }: CampaignSummary): Markup | null {
-  const list = renderList(describeUntried(obligations));
+export function renderUntriedSection(summary: CampaignSummary): Markup | null {
+  const list = renderList(listCampaignUntried(summary));
   return list && renderSection('untried', 'Not tried', list);
 }

@@ -20,7 +20,7 @@ const maxBriefRows = 8;
 const maxBriefNotes = 4;
 
 /** Formats the answer for the terminal: the summary, the ranking and the gates. */
-export function formatConclusion(comparison: Comparison, options: TextOptions): string {
+function formatConclusion(comparison: Comparison, options: TextOptions): string {
   const reason = options.omitsReason === true ? [] : [comparison.reason];
   return joinParagraphs([
     [...reason, ...listOtherHeadlines(comparison)].map((line) => oneLine(line, 500)),
@@ -50,7 +50,7 @@ export function formatComparison(comparison: Comparison, options: TextOptions): 
 }
 
 /** Shortens a list of notes, unless the output is verbose. */
-export function limitLines(lines: readonly string[], { verbose }: TextOptions): readonly string[] {
+function limitLines(lines: readonly string[], { verbose }: TextOptions): readonly string[] {
   if (verbose || lines.length <= maxBriefNotes) return lines;
   return [...lines.slice(0, maxBriefNotes - 1), `…and ${lines.length - maxBriefNotes + 1} more`];
 }

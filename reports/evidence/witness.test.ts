@@ -192,7 +192,7 @@ it('the terminal names a further violation once', () => {
   const findings = [lost.summary, summary].map(
     (text) => ({ kind: 'anomaly', status: 'violation', cause: text, summary: text }) as const,
   );
-  const text = formatSummary({ ...run, results: { ...run.results, findings } }, { brief: true });
+  const text = formatSummary({ ...run, results: { ...run.results, findings } });
   expect(text.split(summary)).toHaveLength(2);
 });
 

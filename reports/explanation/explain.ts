@@ -19,7 +19,7 @@ import {
 } from './explanation.ts';
 import { listCrashSteps, listLogSteps } from './log-steps.ts';
 import { createLead, markNeededAct } from './lead.ts';
-import { listNotes } from './notes.ts';
+import { listMainNotes, listNotes } from './notes.ts';
 import { listForeignWriteSteps } from './oddities.ts';
 import { listAftermathSteps, listStallSteps, listOperationSteps } from './operation-steps.ts';
 import { type RoleChange, findRolesAt } from '../../diagnosis/roles.ts';
@@ -60,6 +60,7 @@ export function explain(records: Records): Explanation | null {
       atNs: 0,
       steps: [],
       notes,
+      mainNotes: notes,
       leaders: [],
       story: notes,
       settings: records.settings ?? [],
@@ -131,6 +132,7 @@ function buildExplanation(records: Records): Explanation | null {
     ...(lead && { lead }),
     steps,
     notes,
+    mainNotes: listMainNotes(scene, links),
     leaders: listLeaders(roles, steps),
     story: [
       ...(lead?.paragraphs ?? []),

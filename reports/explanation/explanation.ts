@@ -17,6 +17,8 @@ export interface Explanation {
   readonly steps: readonly ExplainedStep[];
   /** Sentences about the run as a whole, such as the guarantee that was checked. */
   readonly notes: readonly string[];
+  /** Those of the notes that name a cause or give advice, the most important first. Absent if it was not recorded. */
+  readonly mainNotes?: readonly string[];
   /** Who led during the steps. `toNs` is null if the node led until the end. */
   readonly leaders: readonly Leadership[];
   /** The steps and the notes as sentences. */

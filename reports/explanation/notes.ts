@@ -1,4 +1,5 @@
 import { describeFault } from '../../core/faults/fault-spans.ts';
+import type { JsonObject } from '../../core/json.ts';
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import { describeLink, isLinked, isStorageLink } from '../../core/verdict/cause.ts';
 import type { Member } from '../../diagnosis/evidence/dependencies.ts';
@@ -39,28 +40,55 @@ function isFalseMismatch({ relevance, record: { complete } }: Member): boolean {
 
 /** Sentences about the run as a whole, which rule causes in or out. */
 export function listNotes(scene: Scene, links: Links, steps: readonly ExplainedStep[]): string[] {
-  const { part, violation, rule, settings = [] } = scene;
-  const invariant = violation.kind === 'invariant' ? violation.brokenInvariant.invariant : '';
+  const { settings = [] } = scene;
   return [
-    ...(rule === undefined ? [] : [`The invariant "${labelInvariant(invariant)}" states: ${rule}`]),
+    ...describeInvariant(scene),
     ...describeShortestRun(links.first),
     ...describeCauses(links),
     ...describeOddResponse(links.first.scene),
     ...describeVerdict(scene),
+    ...describeWeakerGuarantee(scene),
     ...describeStoredKey(links.first.scene),
     ...links.evidence.flatMap(describeUnacknowledgedWrite),
     ...links.evidence.flatMap(describeTrail),
     ...(isLocated(scene) ? describeOtherFaults(scene, links, steps) : describeUnlocated(scene)),
     ...describeFaultFreedom(scene),
+    ...listAdvice(scene, links),
+    ...explainNumbers(scene, steps),
+    ...(settings.length === 0 ? [] : [`Settings: ${settings.join(', ')}.`]),
+  ];
+}
+
+/** Lists the notes for which the terminal has room, the most important first. */
+export function listMainNotes(scene: Scene, links: Links): string[] {
+  return [
+    ...(isLocated(scene) ? [] : describeUnlocated(scene)),
+    ...describeInvariant(scene),
+    ...describeCauses(links),
+    ...describeOddResponse(links.first.scene),
+    ...describeWeakerGuarantee(scene),
+    ...describeFaultFreedom(scene),
+    ...listAdvice(scene, links),
+    ...describeStoredKey(links.first.scene),
+  ];
+}
+
+function describeInvariant({ violation, rule }: Scene): string[] {
+  const invariant = violation.kind === 'invariant' ? violation.brokenInvariant.invariant : '';
+  return rule === undefined ? [] : [`The invariant "${labelInvariant(invariant)}" states: ${rule}`];
+}
+
+/** What may settle the violation, and what else is wrong. */
+function listAdvice(scene: Scene, links: Links): string[] {
+  const { details } = scene.part;
+  return [
     ...describeReportedFailure(scene),
-    ...(isString(part.details?.advice) ? [part.details.advice] : []),
+    ...(isString(details?.advice) ? [details.advice] : []),
     ...(mayExitByDesign(scene) ? [expectedExitHint] : []),
-    ...filterItems(part.details?.problems, isString)
+    ...filterItems(details?.problems, isString)
       .slice(0, 3)
       .map((each) => `Incomplete: ${shorten(each, 300)}.`),
     ...links.others.slice(0, maxOtherViolations).map(describeOtherViolation),
-    ...explainNumbers(scene, steps),
-    ...(settings.length === 0 ? [] : [`Settings: ${settings.join(', ')}.`]),
   ];
 }
 
@@ -133,7 +161,7 @@ function explainNumbers({ plan, members }: Scene, steps: readonly ExplainedStep[
     ...(hasEarlyStep ? ['A negative time is before the workload began.'] : []),
     ...(hasHighProcess
       ? [
-          `Each of the ${plural(concurrency, 'client')} gets a new process number after an indeterminate operation.`,
+          `Each of the ${plural(concurrency, 'client')} gets a new number after an indeterminate operation.`,
         ]
       : []),
   ];
@@ -191,9 +219,9 @@ function describeTrail({ loss }: LinkedViolation): string[] {
 }
 
 /** What the headline leaves out for brevity. */
-function describeVerdict({ violation, examples, results, part }: Scene): string[] {
-  const { details } = results.verdict.parts?.find(({ valid }) => valid === 'invalid') ?? part;
-  const { guarantee, weakerGuarantee, invalidKeys } = { ...part.details, ...details };
+function describeVerdict(scene: Scene): string[] {
+  const { violation, examples } = scene;
+  const { guarantee, invalidKeys } = getDetails(scene);
   const keys = examples
     .flatMap((each) =>
       each.kind === 'failure' ? `key ${shorten(String(each.failure.key), 40)}` : [],
@@ -204,8 +232,17 @@ function describeVerdict({ violation, examples, results, part }: Scene): string[
     isString(violation.proof) && `Evidence: ${violation.proof}.`,
     Number(invalidKeys) > 1 && `At least ${Number(invalidKeys)} keys have a violation${named}.`,
     isString(guarantee) && `Guarantee checked: ${guarantee}.`,
-    isString(weakerGuarantee) && `A weaker guarantee allows this: ${weakerGuarantee}`,
   ].filter((note) => note !== false);
+}
+
+function describeWeakerGuarantee(scene: Scene): string[] {
+  const { weakerGuarantee } = getDetails(scene);
+  return isString(weakerGuarantee) ? [`A weaker guarantee allows this: ${weakerGuarantee}`] : [];
+}
+
+function getDetails({ results, part }: Scene): JsonObject {
+  const { details } = results.verdict.parts?.find(({ valid }) => valid === 'invalid') ?? part;
+  return { ...part.details, ...details };
 }
 
 /** Without steps, the checker's further examples or its details are all that can be shown. */

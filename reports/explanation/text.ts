@@ -10,21 +10,25 @@ const maxTextLength = 900;
 export function formatExplanation(explanation: Explanation | null): string {
   if (explanation === null) return '';
   const { lead, steps, notes } = explanation;
-  const timeWidth = Math.max(0, ...steps.map(({ when }) => shorten(when, 24).length));
-  const lines = steps.flatMap((step, at) => {
-    const start = `${step.isBlamed ? '✗' : ' '} ${String(at + 1).padStart(2)}. ${shorten(step.when, 24).padStart(timeWidth)}  `;
-    const margin = ' '.repeat(start.length);
-    return [
-      `${start}${wrap(step.text, start.length)}`,
-      ...(step.details ?? []).map((line) => `${margin}- ${wrap(line, start.length + 2)}`),
-      ...listQuotedLines(step).map((line) => `${margin}${shorten(line, 400)}`),
-    ];
-  });
   const paragraphs = notes.map((note) => wrap(note, 0));
-  return [...formatLead(lead), lines, paragraphs]
+  return [...formatLead(lead), formatSteps(steps), paragraphs]
     .filter((block) => block.length > 0)
     .map((block) => block.join('\n'))
     .join('\n\n');
+}
+
+/** Formats steps as numbered lines. */
+export function formatSteps(steps: readonly ExplainedStep[], width = lineWidth): string[] {
+  const timeWidth = Math.max(0, ...steps.map(({ when }) => shorten(when, 24).length));
+  return steps.flatMap((step, at) => {
+    const start = `${step.isBlamed ? '✗' : ' '} ${String(at + 1).padStart(2)}. ${shorten(step.when, 24).padStart(timeWidth)}  `;
+    const margin = ' '.repeat(start.length);
+    return [
+      `${start}${wrap(step.text, start.length, width)}`,
+      ...(step.details ?? []).map((line) => `${margin}- ${wrap(line, start.length + 2, width)}`),
+      ...listQuotedLines(step).map((line) => `${margin}${shorten(line, 400)}`),
+    ].flatMap((text) => text.split('\n'));
+  });
 }
 
 function formatLead({ paragraphs, stacks }: Lead = noLead): string[][] {
@@ -38,12 +42,12 @@ function formatLead({ paragraphs, stacks }: Lead = noLead): string[][] {
 }
 
 /** Wraps text without separating a number from its unit, or the words of a verdict that people search for. */
-function wrap(text: string, margin: number): string {
+function wrap(text: string, margin: number, width = lineWidth): string {
   const bound = shorten(text, maxTextLength).replaceAll(
     /\d (?:s|ms|µs)\b|cannot be linearized/gu,
     (words) => words.replaceAll(' ', '\0'),
   );
-  return wrapIndented(bound, margin, lineWidth).replaceAll('\0', ' ');
+  return wrapIndented(bound, margin, width).replaceAll('\0', ' ');
 }
 
 /** Formats the steps and the notes as blocks of Markdown. */

@@ -51,10 +51,11 @@ export function tabulatePairs({ requests, parts, responses }: Comparison): Table
   };
 }
 
-/** Formats the rows of a finding as a diff against the nearest serial run, and how to silence it. */
+/** Formats the rows of a finding as a diff against the nearest serial run, and how to silence it. With `maxRows`, it has only that many of each difference. */
 export function formatFinding(
   { id, level, subjects, rows }: RequestFinding,
   width: number,
+  maxRows = Infinity,
 ): readonly string[] {
   const ignore = subjects.length === 0 ? '' : `, or ignore: ['${subjects.join("', '")}']`;
   const advice = `to allow   ${oneLine(`accept: ['${id}'] if it is known${ignore}`, Infinity)}`;
@@ -62,12 +63,12 @@ export function formatFinding(
   if (rows === undefined) return ending;
   const { order, common, missing, extra } = rows;
   const format = (label: string, lines: readonly string[]) =>
-    lines.map((line) => `${label.padEnd(10)} ${shorten(line, width)}`);
+    lines.slice(0, maxRows).map((line) => `${label.padEnd(10)} ${shorten(line, width)}`);
   return [
     ...format('nearest', [
       order.length === 0 ? 'the prepared state' : `the serial run of ${order.join(', then ')}`,
     ]),
-    ...format('  in both', common),
+    ...format('  in both', maxRows === Infinity ? common : []),
     ...format('- missing', missing),
     ...format('+ extra', extra),
     ...ending,

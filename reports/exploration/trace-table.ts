@@ -8,7 +8,7 @@ import type { Step } from '../../core/run/exploration.ts';
 /** A list stands for statements that are folded. */
 type Row = Step | Step[];
 
-const maxRows = 22;
+const defaultMaxRows = 22;
 const maxLanes = 3;
 /** For the statement, or for all lanes together. */
 const width = { statement: 64, lanes: 92 };
@@ -25,7 +25,7 @@ export function tabulateSteps(steps: readonly Step[]): Table<Step> {
 }
 
 /** Fits a failure on one screen, with a lane for each concurrent request. */
-export function tabulateFailure(steps: readonly Step[]): Table<Row> {
+export function tabulateFailure(steps: readonly Step[], maxRows = defaultMaxRows): Table<Row> {
   const pair = findConflictingPair(steps.filter(({ request }) => request !== undefined));
   const requests = [...new Set(steps.flatMap(({ request }) => request ?? []))];
   const lanes = requests.length <= maxLanes ? requests : [];
@@ -48,7 +48,7 @@ export function tabulateFailure(steps: readonly Step[]): Table<Row> {
   const formatOrigin = (step: Step): string => `${step.request ?? ''} ${formatRoute(step)}`.trim();
   const origin: Column<Row> = { title: 'connection', kind: 'label', cell: ofStep(formatOrigin) };
   return {
-    rows: abridge(steps.filter(isShown), pair, lanes.length > 0),
+    rows: abridge(steps.filter(isShown), pair, lanes.length > 0, maxRows),
     columns: [
       ...(lanes.length > 0 ? lanes.map(createColumn) : [origin, createColumn()]),
       { title: 'reply', kind: 'text', cell: ofStep((step) => describeOutcome(step, 40)) },
@@ -79,7 +79,12 @@ function conflicts({ callee, access }: Step, other: Step): boolean {
 }
 
 /** Shows the marked statements, then those that conflict with them, then changes, each by distance. */
-function abridge(steps: readonly Step[], pair: readonly Step[], hasLanes: boolean): readonly Row[] {
+function abridge(
+  steps: readonly Step[],
+  pair: readonly Step[],
+  hasLanes: boolean,
+  maxRows: number,
+): readonly Row[] {
   const marked = steps.filter((step) => pair.includes(step) || (step.fault ?? step.note));
   const anchors = marked.length > 0 ? marked.map((each) => steps.indexOf(each)) : [steps.length];
   const hasPlace = ({ phase, request }: Step) => !phase && (!hasLanes || request !== undefined);

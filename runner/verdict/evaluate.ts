@@ -96,7 +96,7 @@ export async function evaluateRun(
     valid: verdict.valid,
     reason: addSettling(
       verdict.valid === 'valid'
-        ? describeValidRun(plan, historyVerdict, execution)
+        ? describeValidRun(historyVerdict, execution)
         : describeProblem(verdict, execution, decidedBy),
       historyVerdict,
       decidedBy === 'history-is-correct' ? execution.settling : undefined,
@@ -177,10 +177,9 @@ function computeStats(
   };
 }
 
-/** Adds the two limits of a verdict that a reader of this one line must not miss. */
-function describeValidRun({ nodes }: Plan, { summary }: Verdict, { cutShort }: Execution): string {
-  const singleNode = nodes === 1 ? 'a single node, so replication was not tested' : null;
-  return [summary, cutShort, singleNode].filter((part) => part !== null).join('; ');
+/** A reader of this one line must not miss that the run has ended early. */
+function describeValidRun({ summary }: Verdict, { cutShort }: Execution): string {
+  return cutShort === null ? summary : `${summary}; ${cutShort}`;
 }
 
 function describeProblem(

@@ -57,6 +57,7 @@ export const inGate: readonly string[] = [
     'campaign/bugs/examine-bugs',
     'campaign/whole-client',
     'cli/contract',
+    'cli/outputs',
     'cli/released',
     'cli/secrets',
     'cli/shared/interrupt',

@@ -108,7 +108,7 @@ function expectOperation(
   }
   expect([invoke.phase, complete?.process ?? invoke.process]).toEqual(['invoke', invoke.process]);
   expect(step.timeNs).toBe(step.when.startsWith('event') ? invoke.index : invoke.timeNs);
-  expect(step.text).toMatch(new RegExp(`^process ${invoke.process}: `, 'u'));
+  expect(step.text).toMatch(new RegExp(`^(?:client|process) ${invoke.process}: `, 'u'));
   expect(step.text).toContain(outcomes[complete?.phase ?? 'info']);
   if (invoke.node !== undefined) expect(step.text).toContain(` on ${invoke.node}`);
   const own = new Set(

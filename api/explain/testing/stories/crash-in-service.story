@@ -6,5 +6,5 @@ n1 exited with code 139
 
 1 fault came before the violation, but dtest found no evidence that a fault caused it.
 
-cause  a node crashed: flushing, with no recorded link to a fault
+cause  a node crashed: flushing, after one or more faults
 debug  n1@1.899s

@@ -7,5 +7,5 @@ n1 and n2 have different states at index 9
 
 1 fault came before the violation, but dtest found no evidence that a fault caused it.
 
-cause  replicas diverged, with no recorded link to a fault
+cause  replicas diverged, after one or more faults
 debug  n1@3.999s

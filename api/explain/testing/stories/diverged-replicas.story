@@ -6,4 +6,4 @@ n1 and n2 have different states at index 9
 
 The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
-cause  replicas diverged, with no recorded link to a fault
+cause  replicas diverged, after one or more faults

@@ -1,0 +1,74 @@
+// The story of a violation, cut to the steps and the notes that matter most.
+import { shorten } from '../../core/visible-text.ts';
+import type { ExplainedStep, Explanation } from '../explanation/explanation.ts';
+import { formatSteps } from '../explanation/text.ts';
+import { plural } from '../format.ts';
+import { screenWidth } from '../wrap.ts';
+import { type Block, type Lines, weights } from './layout.ts';
+import { isRepeat, omitRepeats } from './repeats.ts';
+import { createNote } from './rows.ts';
+
+/** The rest of a screen belongs to the headline, the cause and the next command. */
+const maxStepLines = 10;
+const maxLogLines = 4;
+const maxStepLength = 200;
+const maxQuoteLength = 100;
+
+/** Creates the block of steps. `headline` is what the reader has already been told. */
+export function createStepBlock({ steps }: Explanation, headline: string): Block {
+  const shortened = steps.map((step) => shortenStep(step, headline));
+  const ranked = shortened.toSorted((one, other) => one.rank - other.rank);
+  const forms = ranked.map((_, hidden): Lines => {
+    const kept = ranked.slice(0, ranked.length - hidden);
+    const shown = shortened.filter((step) => kept.includes(step));
+    const rest = hidden === 0 ? [] : [`      The report has ${plural(hidden, 'more step')}.`];
+    return [...formatSteps(shown, screenWidth), ...rest];
+  });
+  const fitting = forms.filter(({ length }) => length <= maxStepLines);
+  return { forms: fitting.length > 0 ? fitting : forms.slice(-1), weight: weights.evidence };
+}
+
+/** Only the step that exposed the violation keeps its request, its response and its log. */
+function shortenStep(whole: ExplainedStep, headline: string): ExplainedStep {
+  const { raw, log = [], details: _, ...step } = whole;
+  const isCrash = step.kind === 'log' && step.isBlamed === true;
+  const text =
+    isCrash && omitRepeats(step.text, headline).startsWith('…')
+      ? `${step.label} on ${step.who}`
+      : shorten(step.text, maxStepLength);
+  const limit = step.isBlamed === true ? maxLogLines : Number(step.kind === 'log');
+  const quote = (line: string): string => shorten(line, maxQuoteLength);
+  const lines = log.filter((line) => !isRepeat(line, headline)).map(quote);
+  const exchange = raw && {
+    request: quote(raw.request),
+    ...(raw.response !== undefined && { response: quote(raw.response) }),
+  };
+  return {
+    ...step,
+    text,
+    // A crash ends with the stack of its thread, and the beginning of that names the user's code.
+    log: selectLogLines(lines, limit),
+    ...(step.isBlamed === true && exchange && { raw: exchange }),
+  };
+}
+
+function selectLogLines(lines: Lines, limit: number): Lines {
+  const firstFrame = lines.findIndex((line) => line.startsWith('at '));
+  const from = firstFrame < 0 ? lines.length - limit : Math.min(firstFrame, lines.length - limit);
+  return lines.slice(Math.max(0, from), Math.max(0, from) + limit);
+}
+
+/** Creates the rows with the cause of a violation, and the notes that the reader can act on. */
+export function createNoteBlocks({ lead, mainNotes = [] }: Explanation, headline: string): Block[] {
+  const [experiment = ''] = lead?.paragraphs ?? [];
+  const [call] = lead?.stacks ?? [];
+  const frames = call?.stack.slice(0, 3).join(' ← ') ?? '';
+  const place = call === undefined ? '' : `${call.title}${frames && `, in ${frames}`}`;
+  return [
+    createNote('cause', experiment, weights.evidence),
+    createNote('where', place, weights.advice),
+    ...mainNotes
+      .filter((note) => !isRepeat(note, headline))
+      .map((note) => createNote('note', note, weights.advice)),
+  ];
+}
