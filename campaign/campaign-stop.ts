@@ -4,14 +4,14 @@ import { findTermination } from '../core/concurrent/termination.ts';
 
 export interface CampaignLimits {
   readonly workers: number;
+  /** Whether `workers` is only a limit, below which as many start as will pay. */
+  readonly mayUseFewer?: boolean;
   /** Wall-clock time limit, or null for none. */
   readonly timeMs: number | null;
   /** Stop after this many failures, or null for no limit. */
   readonly failures: number | null;
   /** Number of runs to save for each bug. */
   readonly save: number;
-  /** Whether the smallest failure is saved too. */
-  readonly savesSmallest?: boolean;
 }
 
 /** Why some seeds of a campaign did not run. See `CampaignSummary`. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -49,6 +49,24 @@ describe('campaign', () => {
       'examining 1',
       'saving 1',
     ]);
+  });
+
+  it('saves and reports one run of a bug that many seeds show', async () => {
+    const tasks = new Set<object>();
+    const own = join(store, 'once');
+    const { bugs, outcomes } = await campaign({
+      ...small,
+      systems: 'raft',
+      reads: 'local',
+      seeds: '1..4',
+      store: own,
+      onTasks(current) {
+        for (const task of current) if (task.action === 'saving') tasks.add(task);
+      },
+    });
+    expect([outcomes.invalid, bugs.length, tasks.size]).toEqual([4, 1, 2]);
+    const reports = globSync('*/2*/report.html', { cwd: own }).map((file) => join(own, file));
+    expect(reports).toEqual([join(bugs[0]!.example!.path!, 'report.html')]);
   });
 
   it('finishes the runs in progress when aborted, and can be resumed', async () => {

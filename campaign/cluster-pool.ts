@@ -33,6 +33,7 @@ export function createClusterPool({ atOnce, store, campaign }: ClusterOptions): 
   const runsByPlan = new Map<Plan, ClusterRun>();
   const wanted = new Set<Plan>();
   return {
+    countWorkers: () => atOnce,
     simulateAll: (jobs, { signal, onResult }) =>
       forEachConcurrent(jobs, { workers: atOnce, signal }, async (job, broken) => {
         const startMs = performance.now();

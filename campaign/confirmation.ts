@@ -1,11 +1,17 @@
 // A program may depend on something outside the simulator, so a bug counts only after one of its
 // seeds has repeated it. Further failures with that bug cannot change the verdict, and are only counted.
+//
+// The repetition is also the run that is saved and examined, and a mild failure has the shortest story and the
+// cheapest experiments. A campaign may therefore hold its first failures back, and repeat the mildest of them.
+import { byMildness, listOccurrences } from './bugs/occurrences.ts';
 import type { Digest } from './digest.ts';
+import type { ResultLine } from './result-line.ts';
 import type { Confirmation } from './thread.ts';
 
 /** One run's result, and what to do with it. */
 export interface Candidate {
   readonly digest: Digest;
+  readonly line: ResultLine;
   /** Whether the campaign has by now counted each bug of the run. */
   readonly isCounted: () => boolean;
   readonly repeat: () => Promise<Confirmation>;
@@ -17,11 +23,27 @@ export interface Candidate {
 export class ConfirmationQueue {
   /** By kind, the latest failure. It waits for the earlier ones, any of which may confirm the kind. */
   readonly #latest = new Map<string | undefined, Promise<void>>();
+  #held: Candidate[] | undefined;
 
-  /** Returns a promise only if the result has to wait, so that any other error is thrown at once. */
-  add({ digest, isCounted, repeat, accept }: Candidate): Promise<void> | undefined {
+  /** With `holds`, it repeats no failure before `release`. */
+  constructor({ holds = false } = {}) {
+    this.#held = holds ? [] : undefined;
+  }
+
+  /** The failures that wait for `release`. */
+  get held(): readonly Candidate[] {
+    return this.#held ?? [];
+  }
+
+  /** Returns a promise only if the result has to wait for a repetition, so that any other error is thrown at once. */
+  add(candidate: Candidate): Promise<void> | undefined {
+    const { digest, isCounted, repeat, accept } = candidate;
     if (digest.outcome !== 'invalid' || digest.firstRun === undefined) {
       accept({ digest });
+      return undefined;
+    }
+    if (this.#held !== undefined && !isCounted()) {
+      this.#held.push(candidate);
       return undefined;
     }
     const earlier = this.#latest.get(digest.kind) ?? Promise.resolve();
@@ -32,8 +54,21 @@ export class ConfirmationQueue {
     return accepted;
   }
 
+  /** Passes on the held failures, the mildest first, and holds no further ones. */
+  release(): void {
+    const held = this.held.toSorted(byMildestBug);
+    this.#held = undefined;
+    for (const candidate of held) void this.add(candidate);
+  }
+
   /** Resolves when every result has been accepted. */
   async finished(): Promise<void> {
+    this.release();
     await Promise.all(this.#latest.values());
   }
+}
+
+function byMildestBug(one: Candidate, other: Candidate): number {
+  const [[first], [second]] = [listOccurrences(one.line), listOccurrences(other.line)];
+  return first && second ? byMildness(first, second) : 0;
 }

@@ -13,10 +13,6 @@ export interface FailureGroups {
   hasNewFinding(line: ResultLine): boolean;
   /** Records where a run was saved. A saved run is always listed as an example. */
   saved(line: ResultLine, path: string): void;
-  /** Returns the smallest invalid run, and its directory if it has been saved. */
-  findSmallestFailure():
-    | { readonly line: ResultLine; readonly path: string | undefined }
-    | undefined;
   /** Returns the directory of the smallest invalid run that has been saved. */
   findSmallestSavedFailure(): string | undefined;
   /**
@@ -87,11 +83,6 @@ export function createFailureGroups(): FailureGroups {
       ),
     saved(line, path) {
       for (const group of listGroupsOf(line)) group.saved.set(line, path);
-    },
-    findSmallestFailure() {
-      const [group] = select('invalid');
-      const line = group?.smallest[0];
-      return line && { line, path: group.saved.get(line) };
     },
     findSmallestSavedFailure() {
       const saved = select('invalid').flatMap((group) => [...group.saved]);

@@ -125,7 +125,7 @@ export const campaignOptions = {
     default: availableParallelism(),
     group: 'Execution',
     description:
-      'Number of runs to execute in parallel. Default: one per core in the simulator, and 1 in the local and docker worlds.',
+      'Number of runs to execute in parallel. Default: in the simulator, as many as the remaining work justifies, up to one per core; 1 in the local and docker worlds.',
   },
   queue: {
     ...queueOption,
@@ -156,7 +156,7 @@ export const campaignOptions = {
     default: 5,
     group: 'Output',
     description:
-      'Number of runs to save in full for each bug. Unless it is 0, a run that needs fewer kinds of faults is saved too. Without this flag, the number is 1 for a simulated program.',
+      'Number of runs to save in full for each bug. Above 1, and on real nodes, milder runs are saved too. Default: 1 in the simulator, otherwise 5.',
   },
   resume: {
     kind: 'text',

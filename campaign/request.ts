@@ -82,13 +82,11 @@ export async function prepareCampaign(
     resume === undefined
       ? await createCampaign(options, progress)
       : await resumeCampaign(options, resume, specified);
-  // Each saved run of a program costs as much as a further seed.
-  const isFrugal =
-    !specified.has('save') &&
-    opened.planners.some((each) => getNodeKind(each.planFor(0)) === 'program');
-  const saving = isFrugal ? { save: 1 } : { savesSmallest: true };
+  // Each saved run of a simulation costs another run.
+  const isSimulated = opened.planners.some((each) => getNodeKind(each.planFor(0)) !== 'real');
+  const save = isSimulated && !specified.has('save') ? 1 : limits.save;
   const { store, trustValues } = options;
-  return { ...opened, limits: { ...limits, ...saving }, queue, store, trustValues };
+  return { ...opened, limits: { ...limits, save }, queue, store, trustValues };
 }
 
 type ProgressCallbacks = Pick<ExplorationOptions, 'signal' | 'onNote'>;
@@ -102,6 +100,7 @@ function resolveLimits(
   return {
     // Clusters on one machine compete for CPU.
     workers: worldTraits[world].hasVirtualTime || specified.has('workers') ? workers : 1,
+    mayUseFewer: !specified.has('workers'),
     timeMs: timeLimit === undefined ? null : parseDuration(timeLimit, '--time-limit'),
     failures: failFast ? 1 : (maxFailures ?? null),
     save,
@@ -153,7 +152,7 @@ async function createCampaign(
   await markAsLocal(path, campaignFile);
   await saveCode(path, fresh);
   const part = plan.shard === undefined ? '' : ` · shard ${plan.shard}`;
-  const heading = [`dtest campaign · ${size}${part} · ${describeWorkers(options)} · ${path}`];
+  const heading = [`dtest campaign · ${size}${part} · ${describeExecution(options)} · ${path}`];
   if (skipped > 0) {
     heading.push(`skipped: ${plural(skipped, 'unsupported combination')}`);
   }
@@ -173,9 +172,9 @@ function createHeader(): Omit<CampaignPlan, 'command' | 'seeds' | 'combinations'
   };
 }
 
-function describeWorkers({ world, workers, queue }: CampaignChoices): string {
+function describeExecution({ world, workers, queue }: CampaignChoices): string {
   if (queue !== undefined) return `queue ${formatQueueAddress(parseQueueUrl(queue))}`;
-  return worldTraits[world].hasVirtualTime ? plural(workers, 'worker') : world;
+  return worldTraits[world].hasVirtualTime ? `up to ${plural(workers, 'worker')}` : world;
 }
 
 async function resumeCampaign(

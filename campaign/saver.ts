@@ -1,7 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { worldTraits } from '../core/cluster/world-traits.ts';
+import type { BugExperiment } from '../api/experiment/save-experiment.ts';
+import { getNodeKind, worldTraits } from '../core/cluster/world-traits.ts';
 import type { Plan } from '../core/run/run.ts';
+import type { ShortenedRun } from '../diagnosis/experiment/shortened-runs.ts';
 import { type SavedLine, openCampaignJournal, savedFile } from './campaign-directory.ts';
 import type { BugGroup, BugTally } from './bugs/bug-tally.ts';
 import type { Planner } from './combinations.ts';
@@ -10,7 +12,8 @@ import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './simulator-pool.ts';
 import type { Tally } from './tally.ts';
-import type { Confirmation, SaveResult } from './thread.ts';
+import type { Confirmation, SaveOptions, SaveResult } from './thread.ts';
+import type { Journal } from '../results/journal.ts';
 import { pointLatestAt } from '../results/latest.ts';
 
 export interface SaverOptions {
@@ -20,30 +23,14 @@ export interface SaverOptions {
   readonly store: string;
   /** Number of runs to save for each bug. */
   readonly each: number;
-  /** Whether the smallest failure is simulated again and saved when the campaign is over. */
-  readonly savesSmallest: boolean;
   readonly planners: readonly Planner[];
   /** They include the runs from before a resume. */
   readonly groups: FailureGroups;
   readonly bugs: BugTally;
   readonly tally: Tally;
-  readonly pool: Pick<RunPool, 'save' | 'confirm'>;
-  /** Once it has aborted, no further example of a bug is simulated for being smaller. */
+  readonly pool: Pick<RunPool, 'save' | 'confirm' | 'experiments'>;
+  /** Once it has aborted, no seed is simulated again for a milder example or for a stack. */
   readonly interrupted?: AbortSignal | undefined;
-}
-
-/** Saves the first runs of each bug and any milder one, and one run of every other finding that needs attention. */
-export interface FailureSaver extends AsyncDisposable {
-  /** Repeats the failure of a simulated program. If failures are saved, that run is saved too. */
-  confirm(plan: Plan, digest: Digest): Promise<Confirmation>;
-  /** Saves a run if it is among the first of its kind, unless its confirmation has done that. */
-  consider(line: ResultLine, plan: Plan, known?: KnownRun): void;
-  /** Returns the number of saves in progress. */
-  pending(): number;
-  /** Waits for all saves. Then it makes the example of the first bug the latest run. */
-  finished(): Promise<void>;
-  /** Runs that could not be saved, or whose rerun had a different result. */
-  readonly problems: readonly string[];
 }
 
 type KnownRun = Pick<Digest, 'firstRun'> & Pick<Confirmation, 'saved'>;
@@ -51,83 +38,198 @@ type KnownRun = Pick<Digest, 'firstRun'> & Pick<Confirmation, 'saved'>;
 /** The limit across all kinds of failure. Saving more would not help. */
 const maxSaved = 200;
 
-/** Starts saving the first failing runs of each kind while a campaign continues. */
+/** A campaign waits this long for milder examples. In a longer one, the user wants a report with which to begin debugging. */
+export const maxWaitMs = 60_000;
+const catchUpIntervalMs = 1000;
+
+/** Starts saving failures while a campaign continues. */
 export async function openFailureSaver(options: SaverOptions): Promise<FailureSaver> {
-  const { path, store, each, savesSmallest, planners, groups, bugs, tally } = options;
-  const { pool, interrupted } = options;
   const problems: string[] = [];
-  const journal = await openCampaignJournal<SavedLine>(join(path, savedFile), problems);
-  const saving = new Set<Promise<void>>();
-  const begun = new Set<ResultLine>();
-  const target = { store, facts: { campaign: path } };
-  const canSave = (): boolean => each > 0 && begun.size < maxSaved;
-  const save = async (line: ResultLine, plan: Plan, known: KnownRun = {}): Promise<void> => {
-    const { firstRun } = known;
-    const isOptional = !hasFailed(line);
-    const saved = known.saved ?? (await pool.save(plan, { ...target, firstRun, isOptional }));
-    problems.push(...listProblems(line, saved));
-    if (saved.path === null) return;
+  const journal = await openCampaignJournal<SavedLine>(join(options.path, savedFile), problems);
+  return new FailureSaver(options, journal, problems);
+}
+
+/**
+ * Saves the examples of each bug, and one run of every other finding that needs attention. A real run is
+ * saved now or never. A simulated one costs another run, so the saver waits for the mildest. It saves that as a
+ * _draft_, whose reports are written only after its experiments.
+ */
+export class FailureSaver implements AsyncDisposable {
+  /** Runs that could not be saved, or whose rerun had a different result. */
+  readonly problems: string[];
+  /** By path, what an experiment needs to know of a run that this saver has saved. */
+  readonly wholeRuns = new Map<string, ShortenedRun>();
+  readonly #options: SaverOptions;
+  readonly #target: SaveOptions;
+  readonly #journal: Journal<SavedLine>;
+  readonly #saving = new Set<Promise<void>>();
+  readonly #begun = new Set<ResultLine>();
+  readonly #firstRuns = new WeakMap<ResultLine, Digest['firstRun']>();
+  readonly #drafts: Map<string, ResultLine>;
+  #catchUpAtMs = performance.now() + maxWaitMs;
+
+  constructor(options: SaverOptions, journal: Journal<SavedLine>, problems: string[]) {
+    this.#options = options;
+    this.#target = { store: options.store, facts: { campaign: options.path } };
+    this.#journal = journal;
+    this.#drafts = new Map(listDrafts(options.bugs));
+    this.problems = problems;
+  }
+
+  /** Repeats the failure of a simulated program. If one of its bugs lacks an example, that run is saved too. */
+  confirm(line: ResultLine, plan: Plan, digest: Digest): Promise<Confirmation> {
+    const { each, bugs, pool } = this.#options;
+    const isWanted = each > 1 || !bugs.hasExamples(line);
+    const draft = isWanted && this.#canSave() ? { ...this.#target, isDraft: true } : undefined;
+    return pool.confirm?.(plan, digest, draft) ?? Promise.resolve({ digest });
+  }
+
+  /** Saves a run now if it is wanted, unless its confirmation has done that. */
+  consider(line: ResultLine, plan: Plan, { firstRun, saved }: KnownRun = {}): void {
+    const { each, bugs, groups } = this.#options;
+    this.#firstRuns.set(line, firstRun);
+    const canWait = worldTraits[plan.world].isDeterministic && each === 1;
+    const isWanted =
+      (!canWait && bugs.chooseExample(line, each)) ||
+      (line.gap === 'incomplete-run' && groups.sizeOf(line) === 1) ||
+      (groups.hasNewFinding(line) && isWorthSaving(line, plan));
+    if (saved !== undefined || (isWanted && this.#canSave()))
+      this.#track(this.#save(line, plan, saved));
+    if (performance.now() > this.#catchUpAtMs) this.#track(this.#catchUp());
+  }
+
+  /** Returns the number of saves in progress. */
+  pending(): number {
+    return this.#saving.size;
+  }
+
+  /** Waits for all saves, and saves the examples that are missing. Then it makes the example of the first bug the latest run. */
+  async finished(): Promise<void> {
+    const { each, store, bugs, groups, interrupted } = this.#options;
+    await Promise.all(this.#saving);
+    if (each === 0) return;
+    await this.#saveMildest((group, plan) => {
+      // A program's confirmation is its example, and a milder one would cost as much as a further seed.
+      const isAffordable = each > 1 || getNodeKind(plan) !== 'program';
+      return lacksExample(group) || (isAffordable && interrupted?.aborted !== true);
+    });
+    await this.#journal.flush();
+    const latest = findLatest(bugs) ?? groups.findSmallestSavedFailure();
+    // A run from before a resume may have been deleted.
+    if (latest !== undefined && existsSync(latest))
+      await pointLatestAt(store, latest).catch(() => undefined);
+  }
+
+  /** Adds experiments to a saved run, and writes its reports. */
+  async report(
+    line: ResultLine,
+    path: string,
+    experiments: readonly BugExperiment[],
+  ): Promise<void> {
+    const { pool, interrupted } = this.#options;
+    this.#drafts.delete(path);
+    const annotation = { path, experiments, readsStacks: interrupted?.aborted !== true };
+    const unwritten = (await pool.experiments?.annotate(this.#planFor(line), annotation)) ?? [];
+    this.problems.push(...unwritten.map((problem) => `seed ${line.seed}: ${problem}`));
+  }
+
+  /** Writes the reports of the remaining drafts. */
+  async reportDrafts(): Promise<void> {
+    await Promise.all([...this.#drafts].map(([path, line]) => this.report(line, path, [])));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#journal[Symbol.asyncDispose]();
+  }
+
+  async #save(line: ResultLine, plan: Plan, confirmed?: SaveResult): Promise<void> {
+    const { pool, tally, groups, bugs } = this.#options;
+    this.#begun.add(line);
+    const isDraft = hasFailed(line);
+    const options = { firstRun: this.#firstRuns.get(line), isDraft, isOptional: !isDraft };
+    const saved = confirmed ?? (await pool.save(plan, { ...this.#target, ...options }));
+    const { path, whole, secondRun } = saved;
+    this.problems.push(...listProblems(line, saved));
+    if (path === null) return;
+    if (whole !== undefined) {
+      this.wholeRuns.set(path, whole);
+      this.#drafts.set(path, line);
+    }
     const { combination, seed } = line;
-    if (saved.secondRun !== undefined && !isRepeatedBy(line, saved.secondRun)) {
+    if (secondRun !== undefined && !isRepeatedBy(line, secondRun)) {
       // The directory shows another run than the one that was counted, so it is no example of that.
-      journal.append({ combination, seed, path: saved.path, hasDiffered: true });
+      this.#journal.append({ combination, seed, path, hasDiffered: true });
       tally.addUnrepeatedRun();
       return;
     }
-    journal.append({ combination, seed, path: saved.path });
-    groups.saved(line, saved.path);
-    bugs.markSaved(line, saved.path);
-  };
-  return {
-    problems,
-    confirm: (plan, digest) =>
-      pool.confirm?.(plan, digest, canSave() ? target : undefined) ?? Promise.resolve({ digest }),
-    consider(line, plan, known) {
-      const isWanted =
-        bugs.chooseExample(line, each) ||
-        (line.gap === 'incomplete-run' && groups.sizeOf(line) === 1) ||
-        (groups.hasNewFinding(line) && isWorthSaving(line, plan));
-      if (!isWanted || !canSave()) return;
-      begun.add(line);
-      const one = save(line, plan, known);
-      saving.add(one);
-      // A rejected save stays in the set, so that `finished` reports it.
-      one.then(
-        () => saving.delete(one),
-        () => undefined,
-      );
-    },
-    pending: () => saving.size,
-    async finished() {
-      await Promise.all(saving);
-      if (each === 0) return;
-      const smallest = groups.findSmallestFailure();
-      const unsaved = [
-        ...(smallest === undefined || smallest.path !== undefined ? [] : [smallest.line]),
-        ...bugs.listGroups().flatMap(listUnsavedMildest),
-      ];
-      for (const line of savesSmallest ? new Set(unsaved).difference(begun) : []) {
-        if (interrupted?.aborted === true || (line !== smallest?.line && !canSave())) break;
-        begun.add(line);
-        await save(line, (planners[line.combination] as Planner).planFor(line.seed));
-      }
-      await journal.flush();
-      const latest = findLatest(bugs) ?? groups.findSmallestSavedFailure();
-      // A run from before a resume may have been deleted.
-      if (latest !== undefined && existsSync(latest))
-        await pointLatestAt(store, latest).catch(() => undefined);
-    },
-    [Symbol.asyncDispose]: () => journal[Symbol.asyncDispose](),
-  };
+    this.#journal.append({ combination, seed, path });
+    groups.saved(line, path);
+    bugs.markSaved(line, path);
+  }
+
+  /** One save may give several bugs an example, so they come one after the other. */
+  async #saveMildest(isWanted: (group: BugGroup, plan: Plan) => boolean): Promise<void> {
+    const isDue = (group: BugGroup): boolean => {
+      const { line, command } = group.mildest;
+      const isSaved = this.#begun.has(line) || group.saved.some(([saved]) => saved.line === line);
+      if (isSaved || command !== undefined) return false;
+      const plan = this.#planFor(line);
+      return worldTraits[plan.world].isDeterministic && isWanted(group, plan);
+    };
+    while (this.#canSave()) {
+      const line = this.#options.bugs.listGroups().find(isDue)?.mildest.line;
+      if (line === undefined) return;
+      await this.#save(line, this.#planFor(line));
+    }
+  }
+
+  async #catchUp(): Promise<void> {
+    this.#catchUpAtMs = Infinity;
+    await Promise.all(this.#saving);
+    await this.#saveMildest(lacksExample);
+    await this.reportDrafts();
+    this.#catchUpAtMs = performance.now() + catchUpIntervalMs;
+  }
+
+  #track(work: Promise<void>): void {
+    this.#saving.add(work);
+    // A rejected save stays in the set, so that `finished` reports it.
+    work.then(
+      () => this.#saving.delete(work),
+      () => undefined,
+    );
+  }
+
+  #canSave(): boolean {
+    return this.#options.each > 0 && this.#begun.size < maxSaved;
+  }
+
+  #planFor({ combination, seed }: ResultLine): Plan {
+    return (this.#options.planners[combination] as Planner).planFor(seed);
+  }
+}
+
+function lacksExample({ saved }: BugGroup): boolean {
+  return saved.length === 0;
+}
+
+/** Lists the saved runs that lack their reports, because the campaign was killed before it was resumed. */
+function listDrafts(bugs: BugTally): [string, ResultLine][] {
+  return bugs
+    .listGroups()
+    .flatMap(({ saved }) => saved)
+    .filter(([{ command }, path]) => command === undefined && existsSync(path))
+    .filter(([, path]) => !existsSync(join(path, 'report.html')))
+    .map(([{ line }, path]) => [path, line]);
 }
 
 function hasFailed({ outcome }: Digest): boolean {
   return outcome === 'invalid' || outcome === 'crashed';
 }
 
-/** A simulated run is saved by simulating it again. If it has passed, its command is enough. */
+/** A simulated run is saved by simulating it again. If it has a verdict, its command is enough. */
 function isWorthSaving(line: ResultLine, { world }: Plan): boolean {
-  return !worldTraits[world].isDeterministic || hasFailed(line) || line.gap !== undefined;
+  return !worldTraits[world].isDeterministic || line.gap !== undefined;
 }
 
 /** Whether a second run did the same as the first, and showed no failure that the first did not. */
@@ -135,11 +237,6 @@ function isRepeatedBy(first: Digest, second: Digest): boolean {
   const fields = ['checksum', 'events', 'ok', 'fail', 'info'] as const;
   const isSameRun = fields.every((field) => first[field] === second[field]);
   return isSameRun && (hasFailed(first) || !hasFailed(second));
-}
-
-function listUnsavedMildest({ mildest, saved }: BugGroup): ResultLine[] {
-  const isSaved = saved.some(([{ line }]) => line === mildest.line);
-  return isSaved || mildest.command !== undefined ? [] : [mildest.line];
 }
 
 /** `latest` names the earliest bug of a run, and should not name one that the user already knows. */

@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CampaignSummary, OutcomeCounts } from '../core/run/campaign-summary.ts';
+import type { Plan } from '../core/run/run.ts';
 import type { CampaignProgressFile, WorkerStats } from '../results/campaign-progress.ts';
 import { startProgressFile } from '../results/progress-file.ts';
+import type { PoolSize } from '../api/threads/thread-pool.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { examineBugs } from './bugs/examine-bugs.ts';
 import { listRegressionTests } from './bugs/regressions.ts';
@@ -13,10 +15,15 @@ import { createClusterPool } from './cluster-pool.ts';
 import type { QueuedRuns } from './queue/queued-runs.ts';
 import type { RunId } from './run-order.ts';
 import { type CompletedRuns, assertReproducible } from './saved-progress.ts';
-import { type Ending, completeEnding, createCampaignStop } from './campaign-stop.ts';
+import {
+  type CampaignLimits,
+  type Ending,
+  completeEnding,
+  createCampaignStop,
+} from './campaign-stop.ts';
 import { type CampaignRequest, countRuns, countRunsPerCombination } from './request.ts';
 import type { ResultLine } from './result-line.ts';
-import { type FailureSaver, openFailureSaver } from './saver.ts';
+import { type FailureSaver, maxWaitMs, openFailureSaver } from './saver.ts';
 import { iterateSeeds } from './seeds.ts';
 import { includesRun } from './seed-shares.ts';
 import { type RunPool, type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
@@ -26,7 +33,7 @@ import { ConfirmationQueue } from './confirmation.ts';
 import { describeSeedCost } from './seed-cost.ts';
 import type { Confirmation } from './thread.ts';
 import { addCodeCoverage } from './code-coverage.ts';
-import { Termination, abandonAfterTermination } from '../core/concurrent/termination.ts';
+import { abandonAfterTermination } from '../core/concurrent/termination.ts';
 import { maskSecrets } from '../core/secrets/mask.ts';
 import { oneLine } from '../reports/markup/one-line.ts';
 import { type CampaignTask, watchTasks } from './tasks.ts';
@@ -71,7 +78,7 @@ export async function simulateSeeds(
   const isSimulated = planners.some((each) => worldTraits[each.planFor(0).world].isDeterministic);
   await using pool = watchTasks(
     isSimulated
-      ? createSimulatorPool(limits.workers, progress.signal)
+      ? createSimulatorPool(choosePoolSize(request), progress.signal)
       : createClusterPool({ atOnce: limits.workers, store, campaign: path }),
     (tasks) => progress.onTasks?.(tasks),
   );
@@ -87,7 +94,6 @@ export async function simulateSeeds(
     path,
     store,
     each: limits.save,
-    savesSmallest: isSimulated && limits.savesSmallest === true,
     planners,
     groups,
     bugs,
@@ -104,9 +110,9 @@ export async function simulateSeeds(
     unwritten,
     progress,
   });
-  const earlierMs = earlier.wallMs / limits.workers;
+  const earlierMs = earlier.wallMs / pool.countWorkers();
   const searchMs = earlierMs + performance.now() - searchStartMs;
-  const unsaved = await examineNewBugs(request, pool, progress);
+  await examineNewBugs(request, { pool, saver }, progress);
   const summary = summarizeCampaign({
     plan,
     path,
@@ -116,18 +122,12 @@ export async function simulateSeeds(
     bugs,
     regressions,
     regressionTests: listRegressionTests(bugs.scopes, request.shard),
-    workers: remote === null ? limits.workers : countThreads(remote.workers()),
+    workers: remote === null ? pool.countWorkers() : countThreads(remote.workers()),
     totals: countRunsPerCombination(request),
     elapsedMs: earlierMs + performance.now() - startMs,
     searchMs,
     ...ending,
-    problems: [
-      ...request.notes,
-      ...unwritten,
-      ...saver.problems,
-      ...unsaved,
-      ...(await saveRates(bugs)),
-    ],
+    problems: [...request.notes, ...unwritten, ...saver.problems, ...(await saveRates(bugs))],
   });
   return await addCodeCoverage(summary, tally);
 }
@@ -135,27 +135,35 @@ export async function simulateSeeds(
 /** The experiments may make a campaign with a time limit longer by this share of it. */
 const examinationShare = 0.2;
 
-/** Resolves with what could not be saved. */
+/** Runs the experiments, and writes the reports of the saved runs. */
 async function examineNewBugs(
   { limits, planners, earlier: { bugs } }: CampaignRequest,
-  { experiments: pool }: RunPool,
+  { pool: { experiments: pool }, saver }: { readonly pool: RunPool; readonly saver: FailureSaver },
   { signal, onProgress }: CampaignListener,
-): Promise<readonly string[]> {
-  if (pool === undefined) return [];
+): Promise<void> {
+  if (pool === undefined) return;
   const timeMs = limits.timeMs === null ? null : examinationShare * limits.timeMs;
   using stop = createCampaignStop({ ...limits, timeMs }, signal);
-  const problems = await abandonAfterTermination(signal, waitForGrace, () =>
-    examineBugs({
+  await abandonAfterTermination(signal, waitForGrace, async () => {
+    await examineBugs({
       bugs,
       planners,
       pool,
+      saver,
       workers: limits.workers,
       signal: stop.signal,
       onRun: (examined) =>
         onProgress?.({ phase: 'saving', pending: examined.total - examined.done, examined }),
-    }),
-  );
-  return problems instanceof Termination ? [] : problems;
+    });
+    await saver.reportDrafts();
+  });
+}
+
+function choosePoolSize(request: CampaignRequest): PoolSize {
+  const { limits, queue, earlier } = request;
+  if (limits.mayUseFewer !== true) return limits.workers;
+  const expectedTasks = queue === undefined ? countRuns(request) - earlier.tally.done() : 0;
+  return { max: limits.workers, expectedTasks };
 }
 
 /** Connects to the remote workers, if the campaign uses a queue. */
@@ -203,13 +211,22 @@ async function runRemaining(
   const before = tally.done();
   const total = countRuns(request);
   const startMs = performance.now();
-  const currentProgress = () => ({
-    done: tally.done(),
-    total,
-    outcomes: { ...tally.counts },
-    runsPerSecond: (1000 * (tally.done() - before)) / (performance.now() - startMs),
-    workers: workers(),
-  });
+  using confirmations = openConfirmations(request.limits, campaignStop.signal);
+  const currentProgress = () => {
+    const { length: held } = confirmations.held;
+    return {
+      done: tally.done() + held,
+      total,
+      outcomes: { ...tally.counts, invalid: tally.counts.invalid + held },
+      runsPerSecond: (1000 * (tally.done() + held - before)) / (performance.now() - startMs),
+      workers: workers(),
+    };
+  };
+  const advance = (line: ResultLine, { workload, system, seed }: Plan): void => {
+    campaignStop.consider(line, bugs.hasOnlyKnownBugs(line));
+    const { runsPerSecond: seedsPerSecond, ...now } = currentProgress();
+    onProgress?.({ phase: 'simulating', ...now, seedsPerSecond, workload, system, seed });
+  };
   await using _ = startProgressFile(
     request.path,
     () => ({ schema: 1, ...currentProgress() }) satisfies CampaignProgressFile,
@@ -226,33 +243,27 @@ async function runRemaining(
     groups.add(line);
     bugs.add(line);
     saver.consider(line, plan, { saved: result.saved, ...(firstRun && { firstRun }) });
-    campaignStop.consider(line, bugs.hasOnlyKnownBugs(line));
-    const { runsPerSecond: seedsPerSecond, ...now } = currentProgress();
-    const { workload, system } = plan;
-    onProgress?.({ phase: 'simulating', ...now, seedsPerSecond, workload, system, seed });
+    advance(line, plan);
   };
-  const confirmations = new ConfirmationQueue();
-  let isFirst = true;
+  const countWorkers = (): number => countThreads(workers()) || localPool.countWorkers();
+  const announce = createAnnouncer(request, { confirmations, onNote, countWorkers });
   const simulateAll = (): Promise<void> =>
     pool.simulateAll(remainingJobs(request, done), {
       signal: campaignStop.signal,
       onResult(job, digest, wallMs) {
         if (digest.endsCampaign !== undefined)
           throw new Error(`seed ${job.seed}: ${digest.endsCampaign}`);
-        if (isFirst && getNodeKind(job.plan) === 'program' && total - before > 1) {
-          const threads = countThreads(workers()) || request.limits.workers;
-          onNote?.(describeSeedCost({ ...digest, wallMs }, { runs: total - before, threads }));
-        }
-        isFirst = false;
         const line = { combination: job.combination, seed: job.seed, ...digest, wallMs };
-        if (!isOver && !bugs.hasSeenAll(line))
-          onNote?.(describeFailure(job, line, bugs.hasOnlyKnownBugs(line)));
-        return confirmations.add({
+        if (!isOver) announce(job.plan, line);
+        const accepted = confirmations.add({
           digest,
+          line,
           isCounted: () => bugs.hasSeenAll(line),
-          repeat: () => saver.confirm(job.plan, digest),
+          repeat: () => saver.confirm(line, job.plan, digest),
           accept: (result) => record(job, result, wallMs),
         });
+        if (confirmations.held.at(-1)?.line === line) advance(line, job.plan);
+        return accepted;
       },
     });
   await abandonAfterTermination(signal, waitForGrace, async () => {
@@ -267,10 +278,44 @@ async function runRemaining(
   return tally.done() < total ? campaignStop.why() : completeEnding;
 }
 
+/** Failures are held back until the campaign stops or has run for a while. A limit needs each one counted at once. */
+function openConfirmations(
+  { failures, save }: CampaignLimits,
+  stopped: AbortSignal,
+): ConfirmationQueue & Disposable {
+  const confirmations = new ConfirmationQueue({ holds: failures === null && save === 1 });
+  const timer = setTimeout(() => confirmations.release(), maxWaitMs);
+  stopped.addEventListener('abort', () => confirmations.release());
+  return Object.assign(confirmations, { [Symbol.dispose]: () => clearTimeout(timer) });
+}
+
+interface AnnouncerOptions extends Pick<ProgressOptions, 'onNote'> {
+  readonly confirmations: ConfirmationQueue;
+  readonly countWorkers: () => number;
+}
+
+/** Creates a function that notes the cost of a program's first run, and the first run of each bug. */
+function createAnnouncer(
+  request: CampaignRequest,
+  { confirmations, countWorkers, onNote }: AnnouncerOptions,
+): (plan: Plan, line: ResultLine) => void {
+  const { bugs, tally } = request.earlier;
+  const runs = countRuns(request) - tally.done();
+  let isFirst = true;
+  return (plan, line) => {
+    if (isFirst && getNodeKind(plan) === 'program' && runs > 1)
+      onNote?.(describeSeedCost(line, { runs, threads: countWorkers() }));
+    isFirst = false;
+    const isHeld = confirmations.held.some(({ digest }) => digest.kind === line.kind);
+    if (!isHeld && !bugs.hasSeenAll(line))
+      onNote?.(describeFailure(plan, line, bugs.hasOnlyKnownBugs(line)));
+  };
+}
+
 const maxNotedReasonLength = 300;
 
 /** Announces the first run of a bug, before its repetition and its recording, which can take minutes. */
-function describeFailure({ plan }: SimulationJob, line: ResultLine, isKnown: boolean): string {
+function describeFailure(plan: Plan, line: ResultLine, isKnown: boolean): string {
   const run = `seed ${plan.seed} of ${plan.workload} on ${plan.system}`;
   const reason = oneLine(maskSecrets(line.reason ?? ''), maxNotedReasonLength);
   return `${run} ${isKnown ? 'shows a known bug' : 'failed'}: ${reason}`;

@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import {
+  type PoolSize,
   type ThreadEnding,
   type ThreadReply,
   createThreadPool,
@@ -9,7 +10,7 @@ import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
 import { entryUrl } from '../core/entry-point.ts';
 import type { Plan } from '../core/run/run.ts';
 import { type Digest, createHarnessErrorDigest, createTimeoutDigest } from './digest.ts';
-import type { ShortenedRun } from '../diagnosis/experiment/shortened-runs.ts';
+import type { RunCut, ShortenedRun } from '../diagnosis/experiment/shortened-runs.ts';
 import type {
   Annotation,
   Confirmation,
@@ -52,15 +53,17 @@ export interface RunPool extends AsyncDisposable {
   save(plan: Plan, options: SaveOptions): Promise<SaveResult>;
   /** Repeats the failure of a simulated program and, with `save`, saves that run. */
   confirm?(plan: Plan, digest: Digest, save: SaveOptions | undefined): Promise<Confirmation>;
+  /** Returns how many runs it executes at once by now. */
+  readonly countWorkers: () => number;
   /** Present if the runs are simulated. */
   readonly experiments?: ExperimentPool | undefined;
 }
 
 /** The steps of an experiment on a failing seed. */
 export interface ExperimentPool {
-  /** Runs a seed with at most this many acts of faults. Resolves with undefined if that run is given up, or has no verdict. */
-  shorten(plan: Plan, maxActs: number): Promise<ShortenedRun | undefined>;
-  /** Adds the result to the saved run, and resolves with what could not be written. */
+  /** Runs a seed with fewer acts of faults. Resolves with undefined if that run is given up, or has no verdict. */
+  shorten(plan: Plan, cut: RunCut): Promise<ShortenedRun | undefined>;
+  /** Adds the results to the saved run, and writes its reports. Resolves with what could not be written. */
   annotate(plan: Plan, annotation: Annotation): Promise<readonly string[]>;
 }
 
@@ -73,11 +76,13 @@ export function createUnsaved(problem: string): SaveResult {
  * Creates a pool of worker threads that simulate and check runs. Soon after `interrupted` has aborted, it
  * gives up its runs and its optional saves, which then have no result.
  */
-export function createSimulatorPool(workers: number, interrupted?: AbortSignal): RunPool {
+export function createSimulatorPool(size: PoolSize, interrupted?: AbortSignal): RunPool {
   const threads = createThreadPool<Task, TaskResponse>(
     (options) => new Worker(entryUrl('campaign/thread.ts'), options),
-    workers,
+    size,
   );
+  const workers = typeof size === 'number' ? size : size.max;
+  const concurrency = { workers, waitForWorkers: threads.waitForSize };
   const ask = (task: Task): Promise<ThreadReply<TaskResponse>> => {
     const isSingleRun = task.kind === 'simulate' || task.kind === 'shorten';
     const isOptional = isSingleRun || (task.kind === 'save' && task.isOptional === true);
@@ -87,8 +92,9 @@ export function createSimulatorPool(workers: number, interrupted?: AbortSignal):
     });
   };
   return {
+    countWorkers: threads.size,
     simulateAll: (jobs, { signal, onResult }) =>
-      forEachConcurrent(jobs, { workers, signal }, async (job, broken) => {
+      forEachConcurrent(jobs, { ...concurrency, signal }, async (job, broken) => {
         const { answer, wallMs } = await ask({ kind: 'simulate', plan: job.plan });
         if (broken.aborted || answer.kind === 'abandoned') return;
         await onResult(job, toDigest(answer), wallMs);
@@ -104,14 +110,14 @@ export function createSimulatorPool(workers: number, interrupted?: AbortSignal):
       return createUnsaved(`a run could not be saved: ${describeTaskFailure(answer)}`);
     },
     experiments: {
-      async shorten(plan, maxActs) {
-        const { answer } = await ask({ kind: 'shorten', plan, maxActs });
+      async shorten(plan, cut) {
+        const { answer } = await ask({ kind: 'shorten', plan, cut });
         return answer.kind === 'shortened' ? answer.run : undefined;
       },
       async annotate(plan, annotation) {
         const { answer } = await ask({ kind: 'annotate', plan, ...annotation });
         if (answer.kind === 'annotated') return answer.problems;
-        return [`its cause could not be saved: ${describeTaskFailure(answer)}`];
+        return [`its reports could not be written: ${describeTaskFailure(answer)}`];
       },
     },
     [Symbol.asyncDispose]: () => threads[Symbol.asyncDispose](),

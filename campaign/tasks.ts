@@ -25,6 +25,7 @@ export function watchTasks(
   const confirm = pool.confirm?.bind(pool);
   const { experiments } = pool;
   return {
+    countWorkers: pool.countWorkers,
     async simulateAll<Job extends SimulationJob>(
       jobs: Iterable<Job>,
       { onResult, ...options }: SimulateAllOptions<Job>,
@@ -55,8 +56,7 @@ export function watchTasks(
         confirm(plan, digest, save).finally(begin('repeating', plan)),
     }),
     experiments: experiments && {
-      shorten: (plan, maxActs) =>
-        experiments.shorten(plan, maxActs).finally(begin('examining', plan)),
+      shorten: (plan, cut) => experiments.shorten(plan, cut).finally(begin('examining', plan)),
       annotate: (plan, annotation) =>
         experiments.annotate(plan, annotation).finally(begin('saving', plan)),
     },

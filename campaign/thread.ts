@@ -8,9 +8,10 @@ import { type Digest, createDigest } from './digest.ts';
 import type { FirstRun } from '../api/run/second-run.ts';
 import { repeatFailure, retractFailure, simulateToDigest } from './simulate-to-digest.ts';
 import type { BugExperiment } from '../api/experiment/save-experiment.ts';
-import { simulateShortened } from '../api/experiment/shortened-run.ts';
+import { createActLog, simulateShortened } from '../api/experiment/shortened-run.ts';
 import { maskPlan } from '../api/plan/masked-settings.ts';
-import type { ShortenedRun } from '../diagnosis/experiment/shortened-runs.ts';
+import type { RunCut, ShortenedRun } from '../diagnosis/experiment/shortened-runs.ts';
+import type { Execution } from '../runner/execution.ts';
 import { type Builds, adoptBuilds } from '../worlds/simulator/go/build.ts';
 
 /** A task for a worker thread, which handles one at a time. */
@@ -26,12 +27,13 @@ export type Task =
       readonly save: SaveOptions | undefined;
     }
   /** Runs a seed whose faults stop acting early. */
-  | { readonly kind: 'shorten'; readonly plan: Plan; readonly maxActs: number }
+  | { readonly kind: 'shorten'; readonly plan: Plan; readonly cut: RunCut }
   | ({ readonly kind: 'annotate'; readonly plan: Plan } & Annotation);
 
-/** An experiment to add to the run that is saved at `path`. */
-export interface Annotation extends BugExperiment {
+/** What to add to the run that is saved at `path`, before its reports are written. */
+export interface Annotation {
   readonly path: string;
+  readonly experiments: readonly BugExperiment[];
   /** Whether the seed may run again for the stacks of its cause. */
   readonly readsStacks: boolean;
 }
@@ -43,6 +45,8 @@ export interface SaveOptions {
   readonly firstRun?: FirstRun | undefined;
   /** Whether the run is no failure, so that an interrupted campaign need not wait for it. Default: false. */
   readonly isOptional?: boolean;
+  /** Whether to leave the stacks and the reports to the task `annotate`. Default: false. */
+  readonly isDraft?: boolean;
 }
 
 /** The final digest of a failure that has been repeated. */
@@ -59,6 +63,8 @@ export interface SaveResult {
   readonly problems: readonly string[];
   /** Present if the seed was simulated again, and that run has a verdict. */
   readonly secondRun?: Digest;
+  /** Present if the run is a draft. It spares its experiments their first run. */
+  readonly whole?: ShortenedRun;
 }
 
 export type TaskResponse =
@@ -79,7 +85,7 @@ async function handleTask(task: Task): Promise<TaskResponse> {
   if (task.kind === 'confirm') return { kind: 'confirmed', ...(await confirmFailure(task)) };
   if (task.kind === 'annotate') return annotateRun(task.plan, task);
   if (task.kind === 'shorten') {
-    const shortened = await simulateShortened(task.plan, task.maxActs).catch(() => undefined);
+    const shortened = await simulateShortened(task.plan, task.cut).catch(() => undefined);
     return { kind: 'shortened', run: shortened?.run };
   }
   return { kind: 'simulated', digest: await simulateToDigest(task.plan) };
@@ -87,14 +93,15 @@ async function handleTask(task: Task): Promise<TaskResponse> {
 
 async function annotateRun(plan: Plan, annotation: Annotation): Promise<TaskResponse> {
   const { openRun } = await import('../api/run/open-run.ts');
-  const { saveExperiment } = await import('../api/experiment/save-experiment.ts');
+  const { saveExperiments } = await import('../api/experiment/save-experiment.ts');
   try {
     const parts = await loadParts(plan);
     const opened = await openRun('', annotation.path);
     // The campaign's plan is trusted, and the saved one only names its system.
     const saved = { ...opened, test: { ...opened.test, plan: maskPlan(plan, parts.system) } };
     const seed = annotation.readsStacks ? { plan, parts } : undefined;
-    return { kind: 'annotated', problems: await saveExperiment(saved, annotation, seed) };
+    const problems = await saveExperiments(saved, annotation.experiments, seed);
+    return { kind: 'annotated', problems };
   } catch (error) {
     return { kind: 'unsaved', message: messageOf(error) };
   }
@@ -113,13 +120,15 @@ async function confirmFailure({
   return { digest: await repeatFailure(plan, digest), saved };
 }
 
-async function saveRun(plan: Plan, { store, facts, firstRun }: SaveOptions): Promise<TaskResponse> {
+async function saveRun(plan: Plan, options: SaveOptions): Promise<TaskResponse> {
+  const { store, facts, firstRun, isDraft = false } = options;
   // Loaded lazily: the report renderers take a second to load, and most threads never save a run.
-  const { RunAborted, executeRun } = await import('../api/run/saved-run.ts');
+  const { RunAborted, executeRun, recordRun } = await import('../api/run/saved-run.ts');
   const { createSimulatedWorld } = await import('../worlds/simulator/world.ts');
   const { UnrepeatedFailure, prepareRerun } = await import('../api/run/second-run.ts');
   const rerun = firstRun && prepareRerun(firstRun);
-  const world = createSimulatedWorld({ trace: rerun?.recorder });
+  const acts = createActLog();
+  const world = createSimulatedWorld({ trace: rerun?.recorder, admitAct: acts.admitAct });
   const summarize = (run: Run): Digest => {
     const { checksum } = run.facts;
     const ended = { ...run, virtualNs: world.time.nowNs(), events: world.time.events() };
@@ -127,10 +136,19 @@ async function saveRun(plan: Plan, { store, facts, firstRun }: SaveOptions): Pro
   };
   try {
     const parts = await loadParts(plan);
-    const request = { plan, parts, world, store, keep: false, facts, rerun };
-    const { run, directory, problems } = await executeRun(request, {});
-    const failure = classifyFailure(run.results.verdict)?.signature ?? null;
-    return { kind: 'saved', path: directory.path, failure, problems, secondRun: summarize(run) };
+    let execution: Execution | undefined;
+    const onExecuted = (recorded: Execution): void => void (execution = recorded);
+    const request = { plan, parts, world, store, keep: false, facts, rerun, onExecuted };
+    const { run, directory, problems } = await (isDraft ? recordRun : executeRun)(request, {});
+    const { results } = run;
+    return {
+      kind: 'saved',
+      path: directory.path,
+      failure: classifyFailure(results.verdict)?.signature ?? null,
+      problems,
+      secondRun: summarize(run),
+      ...(isDraft && execution && { whole: acts.describe(plan, { execution, results }) }),
+    };
   } catch (error) {
     if (!(error instanceof RunAborted)) return { kind: 'unsaved', message: messageOf(error) };
     const aborted = { kind: 'saved', path: error.path, failure: null, problems: [] } as const;

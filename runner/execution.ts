@@ -187,6 +187,7 @@ export async function collectUnfinished(run: Recording, cutShort: string): Promi
     phases: noPhaseFinished,
     settling: isEventual ? { outcome: 'interrupted', afterMs: 0, polls: 0 } : undefined,
     cutShort,
+    originNs: test.clock.nowNs() - recorder.nowNs(),
   };
 }
 

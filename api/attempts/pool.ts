@@ -18,7 +18,7 @@ export interface AttemptResult extends Attempt {
 }
 
 export interface AttemptPool extends AsyncDisposable {
-  /** How many runs it executes at once. */
+  /** How many runs it executes at once, at most. */
   readonly workers: number;
   /**
    * Runs a plan. Resolves with undefined if it was interrupted. `upcoming` has the plans that the caller

@@ -3,21 +3,23 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { Plan } from '../../core/run/run.ts';
-import type { ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
+import type { RunCut, ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
 import { type ThreadEnding, createThreadPool, getRunBudgetMs } from '../threads/thread-pool.ts';
 import { type AttemptPool, type AttemptResult, createAbortedResult } from './pool.ts';
 import type { AttemptResponse, AttemptTask } from './thread.ts';
 
 /** Simulates the runs of one search on worker threads. A run that hangs or kills its thread is aborted. */
 export interface SimulatingPool extends AttemptPool {
-  /** Runs a seed with at most this many acts of faults. Resolves with undefined if that run has no verdict. */
-  shorten(plan: Plan, maxActs: number): Promise<ShortenedRun | undefined>;
+  /** Runs a seed with fewer acts of faults. Resolves with undefined if that run has no verdict. */
+  shorten(plan: Plan, cut: RunCut): Promise<ShortenedRun | undefined>;
 }
 
 export interface SimulatingOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Default: the number of cores. */
+  /** Default: as many as will pay, up to one for each core. */
   readonly workers?: number;
+  /** How many runs the search will probably need. Default: unknown. */
+  readonly expectedRuns?: number;
   /** The CPU time after which a run is taken to hang. Default: that of a campaign. */
   readonly budgetMs?: number;
 }
@@ -25,10 +27,10 @@ export interface SimulatingOptions {
 type Answer = AttemptResponse | ThreadEnding;
 
 export function createSimulatingPool(options: SimulatingOptions): SimulatingPool {
-  const { signal, workers = availableParallelism(), budgetMs } = options;
+  const { signal, workers = availableParallelism(), expectedRuns, budgetMs } = options;
   const threads = createThreadPool<AttemptTask, AttemptResponse>(
     (limits) => new Worker(entryUrl('api/attempts/thread.ts'), limits),
-    workers,
+    options.workers ?? { max: workers, expectedTasks: expectedRuns },
   );
   const disposal = new AbortController();
   const interrupted = AbortSignal.any([disposal.signal, ...(signal ? [signal] : [])]);
@@ -47,7 +49,7 @@ export function createSimulatingPool(options: SimulatingOptions): SimulatingPool
   const beginEarly = (upcoming: Iterable<Plan>): void => {
     let ahead = 0;
     for (const plan of upcoming) {
-      if (++ahead >= workers || running.size >= workers) return;
+      if (++ahead >= threads.size() || running.size >= threads.size()) return;
       const key = hashPlan(plan);
       if (!begun.has(key)) begun.set(key, ask({ plan }));
     }
@@ -61,8 +63,8 @@ export function createSimulatingPool(options: SimulatingOptions): SimulatingPool
       beginEarly(upcoming);
       return toResult(await answer, plan);
     },
-    async shorten(plan, maxActs) {
-      const answer = await ask({ plan, maxActs });
+    async shorten(plan, cut) {
+      const answer = await ask({ plan, cut });
       return answer.kind === 'shortened' ? answer.run : undefined;
     },
     async [Symbol.asyncDispose]() {

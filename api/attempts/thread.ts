@@ -2,7 +2,7 @@
 import { parentPort } from 'node:worker_threads';
 import { messageOf } from '../../core/failure.ts';
 import type { Plan } from '../../core/run/run.ts';
-import type { ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
+import type { RunCut, ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
 import { type Builds, adoptBuilds } from '../../worlds/simulator/go/build.ts';
 import { simulateShortened } from '../experiment/shortened-run.ts';
 import { simulate } from '../evaluate/simulate.ts';
@@ -11,8 +11,8 @@ import { type AttemptResult, createAttemptResult } from './pool.ts';
 
 export interface AttemptTask {
   readonly plan: Plan;
-  /** Present for a run of an experiment, whose faults stop after this many acts. */
-  readonly maxActs?: number;
+  /** Present for a run of an experiment. */
+  readonly cut?: RunCut;
 }
 
 export type AttemptResponse =
@@ -30,11 +30,11 @@ parentPort?.on('message', (task: AttemptTask & { readonly builds: Builds }) => {
     .then((response) => parentPort?.postMessage(response));
 });
 
-async function handleTask({ plan, maxActs }: AttemptTask): Promise<AttemptResponse> {
+async function handleTask({ plan, cut }: AttemptTask): Promise<AttemptResponse> {
   const parts = partsByWorkload.get(plan.workload) ?? (await loadParts(plan));
   partsByWorkload.set(plan.workload, parts);
-  if (maxActs !== undefined)
-    return { kind: 'shortened', run: (await simulateShortened(plan, maxActs, parts)).run };
+  if (cut !== undefined)
+    return { kind: 'shortened', run: (await simulateShortened(plan, cut, parts)).run };
   const { execution, results } = await simulate(plan, { parts });
   const result = createAttemptResult(plan, parts.workload, { ...execution, results });
   return { kind: 'simulated', result };

@@ -6,7 +6,6 @@ import { noSink } from '../../runner/recorder.ts';
 import { evaluateDespiteError } from '../../runner/verdict/despite-error.ts';
 import type { EventSink, RunListener } from '../../runner/test.ts';
 import type { Execution } from '../../runner/execution.ts';
-import type { Trace } from '../../worlds/simulator/trace.ts';
 import type { SimulationOptions } from '../../worlds/simulator/virtual-time.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { evaluateExecution } from './evaluate-execution.ts';
@@ -37,14 +36,10 @@ export interface SimulationResult {
 }
 
 /** The options of `simulate`. */
-export interface SimulateOptions {
+export interface SimulateOptions extends SimulationOptions {
   /** The plan's workload and system, if they are already resolved. */
   readonly parts?: Parts;
   readonly listener?: RunListener;
-  readonly trace?: Trace;
-  /** See `SimulationOptions`. */
-  readonly admitAct?: SimulationOptions['admitAct'];
-  readonly isUnoptimized?: boolean;
   /** Receives the nodes' exceptions, also in a run that is then aborted. */
   readonly onThrow?: (thrown: Thrown) => void;
 }
@@ -52,10 +47,10 @@ export interface SimulateOptions {
 /** Simulates and checks a plan in memory, for campaigns, shrinking and benchmarks. */
 export async function simulate(
   plan: Plan,
-  { parts, listener = {}, trace, admitAct, isUnoptimized = false, onThrow }: SimulateOptions = {},
+  { parts, listener = {}, onThrow, ...options }: SimulateOptions = {},
 ): Promise<SimulationResult> {
   const found = await renewParts(plan, parts ?? (await loadParts(plan)));
-  const world = createSimulatedWorld({ trace, admitAct, isUnoptimized }, onThrow);
+  const world = createSimulatedWorld(options, onThrow);
   const { time, reached } = world;
   const test = createTest(
     { plan, parts: found, world, keep: false },
@@ -67,7 +62,7 @@ export async function simulate(
     ...noSink,
     append(event) {
       originNs ??= time.nowNs() - event.timeNs;
-      trace?.note('the history', 'gets', JSON.stringify(event));
+      options.trace?.note('the history', 'gets', JSON.stringify(event));
     },
   };
   const logs: NodeLog[] = [];

@@ -33,15 +33,17 @@ function listEventsBefore({ execution }: SimulationResult, untilNs: number) {
 async function expectCut(options: RunOptions): Promise<void> {
   const load = { world: 'sim', time: '4s', rate: 30, seed: 1, fullRun: true };
   const { plan, parts } = await createRunRequest({ ...load, ...options });
-  const whole = await simulateShortened(plan, Infinity, parts);
+  const whole = await simulateShortened(plan, { maxActs: Infinity }, parts);
   const { acts } = whole.run;
   expect(whole.simulated.events).toBe((await simulate(plan, { parts })).events);
   expect(acts.length).toBeGreaterThan(2);
   expect(acts.filter(({ fault, atNs }) => fault === undefined && atNs >= 0)).toEqual([]);
 
   const limit = Math.ceil(acts.length / 2);
-  const { run, simulated } = await simulateShortened(plan, limit, parts);
   const refusedNs = acts[limit]!.atNs;
+  const cut = { maxActs: limit, workloadEndNs: refusedNs + 1e8 };
+  const { run, simulated } = await simulateShortened(plan, cut, parts);
+  expect(simulated.execution.mainEndNs).toBeLessThan(whole.simulated.execution.mainEndNs);
   expect(run.acts).toEqual(acts.slice(0, limit));
   expect(listEventsBefore(simulated, refusedNs)).toEqual(
     listEventsBefore(whole.simulated, refusedNs),
@@ -52,7 +54,7 @@ async function expectCut(options: RunOptions): Promise<void> {
 it('marks a wrong result, which a shorter run may list in place of another', async () => {
   const load = { world: 'sim', time: '1s', rate: 500, seed: 7, nemesis: 'none' };
   const { plan, parts } = await createRunRequest({ ...load, set: { reads: 'local' } });
-  const { run } = await simulateShortened(plan, Infinity, parts);
+  const { run } = await simulateShortened(plan, { maxActs: Infinity }, parts);
   expect(run.bugs).toMatchObject([{ isWrongResult: true }]);
 });
 

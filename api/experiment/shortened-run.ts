@@ -1,17 +1,22 @@
 // Simulates a seed whose faults stop acting after a number of acts.
 import type { ProposedAct } from '../../core/faults/fault-act.ts';
 import { type FaultSpan, isActiveWithin, listFaultSpans } from '../../core/faults/fault-spans.ts';
-import type { Plan } from '../../core/run/run.ts';
+import type { Plan, Results } from '../../core/run/run.ts';
 import type { TimedEvent } from '../../core/run/timeline.ts';
 import { maskData } from '../../core/secrets/mask.ts';
-import type { FaultAct } from '../../core/verdict/cause.ts';
+import { type FaultAct, isStorageLink } from '../../core/verdict/cause.ts';
 import { summarizeAttempt } from '../../diagnosis/bugs/attempts.ts';
 import { isWrongResult } from '../../diagnosis/bugs/identity.ts';
 import { listBugs, listEarlierFaults, toShownBug } from '../../diagnosis/bugs/run-bugs.ts';
-import type { ShortenedRun, ShortenedRunBug } from '../../diagnosis/experiment/shortened-runs.ts';
+import type {
+  RunCut,
+  ShortenedRun,
+  ShortenedRunBug,
+} from '../../diagnosis/experiment/shortened-runs.ts';
 import { toCauseCall } from '../../diagnosis/links/calls.ts';
 import { toLinkedFault } from '../../diagnosis/links/storage-links.ts';
 import { findRolesAt, isSoleLeader, listRoleChanges } from '../../diagnosis/roles.ts';
+import type { Execution } from '../../runner/execution.ts';
 import { type SimulationResult, simulate } from '../evaluate/simulate.ts';
 import type { Parts } from '../registry/parts.ts';
 
@@ -25,33 +30,56 @@ export interface ShortenedSimulation {
   readonly simulated: SimulationResult;
 }
 
+interface FinishedRun {
+  readonly execution: Execution;
+  readonly results: Results;
+}
+
+/** Follows the faults of one simulated run. */
+export interface ActLog {
+  /** See `SimulationOptions`. */
+  readonly admitAct: (act: ProposedAct, timeNs: number) => boolean;
+  describe(plan: Plan, run: FinishedRun): ShortenedRun;
+}
+
+export function createActLog(maxActs = Infinity): ActLog {
+  const admitted: TimedAct[] = [];
+  return {
+    admitAct(act, timeNs) {
+      if (admitted.length >= maxActs) return false;
+      admitted.push({ ...act, timeNs });
+      return true;
+    },
+    describe(plan, run) {
+      const spans = listFaultSpans(run.execution.history);
+      return maskData({
+        acts: describeActs(admitted, spans, run.execution),
+        bugs: describeBugs(plan, spans, run),
+        hasGap: summarizeAttempt(run.results).hasGap,
+      });
+    },
+  };
+}
+
 /** Everything else stays as it is: a fault lasts for its time, and the final checks restart the nodes. */
 export async function simulateShortened(
   plan: Plan,
-  maxActs: number,
+  { maxActs, workloadEndNs }: RunCut,
   parts?: Parts,
 ): Promise<ShortenedSimulation> {
-  const admitted: TimedAct[] = [];
-  const admitAct = (act: ProposedAct, timeNs: number): boolean => {
-    if (admitted.length >= maxActs) return false;
-    admitted.push({ ...act, timeNs });
-    return true;
-  };
-  const simulated = await simulate(plan, { ...(parts && { parts }), admitAct });
-  const spans = listFaultSpans(simulated.execution.history);
-  const run = {
-    acts: describeActs(admitted, spans, simulated),
-    bugs: describeBugs(plan, spans, simulated),
-    hasGap: summarizeAttempt(simulated.results).hasGap,
-  };
-  return { run: maskData(run), simulated };
+  const log = createActLog(maxActs);
+  const options = { ...(parts && { parts }), admitAct: log.admitAct, workloadEndNs };
+  const simulated = await simulate(plan, options);
+  return { run: log.describe(plan, simulated), simulated };
 }
 
 function describeActs(
   acts: readonly TimedAct[],
   spans: readonly FaultSpan[],
-  { execution, originNs }: SimulationResult,
+  execution: Execution,
 ): FaultAct[] {
+  // A run that fails to start has no clock, and states its origin itself.
+  const originNs = execution.originNs ?? Number(execution.facts.originNs ?? 0);
   const roles = listRoleChanges(undefined, execution.statusSamples);
   const failedCalls = (execution.machineEvents ?? [])
     .filter(({ failedCall }) => failedCall !== undefined)
@@ -107,7 +135,7 @@ function findSpan(
 function describeBugs(
   plan: Plan,
   spans: readonly FaultSpan[],
-  { execution, results }: SimulationResult,
+  { execution, results }: FinishedRun,
 ): ShortenedRunBug[] {
   return listBugs(results).map((bug): ShortenedRunBug => {
     const { summary, cause, atNs = Infinity } = bug;
@@ -118,6 +146,7 @@ function describeBugs(
       ...(summary !== undefined && { summary }),
       atNs: cause?.violation.kind === 'outage' ? undefined : bug.atNs,
       ...(cause && isWrongResult(cause.violation) && { isWrongResult: true }),
+      ...(cause && isStorageLink(cause.link) && { isStorageFailure: true }),
       faults: [...new Set(listEarlierFaults(execution.history, bug))].sort(),
       ...(spans.some(isFinalRestart) && { followsFinalRestart: true }),
     };

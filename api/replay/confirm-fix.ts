@@ -41,7 +41,7 @@ export async function confirmFix(context: RateContext, repeater: Repeater): Prom
   const passesSoFar = countsRepetitions ? passed.length : 0;
   if (passesSoFar < needed)
     onNote?.(`a fix needs ${plural(needed, 'passing run')}; trying further ones`);
-  await using pool = createSimulatingPool({ signal });
+  await using pool = createSimulatingPool({ signal, expectedRuns: needed - passesSoFar });
   const aborted = new Map<Plan, string>();
   const run = async (plan: Plan): Promise<Attempt | undefined> => {
     if (!isSimulated) return summarizeAttempt(await repeater.repeat(plan));

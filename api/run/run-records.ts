@@ -11,7 +11,7 @@ import {
   tryWriteArtifacts,
 } from '../../results/run-directory.ts';
 import { type ExplainOptions, explainRun } from '../explain/explain-run.ts';
-import { type ProtocolRecording, recordProtocol } from '../explain/trace-messages.ts';
+import { type ProtocolRecording, recordProtocol } from '../explain/record-protocol.ts';
 import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { needsTimeline } from '../../diagnosis/focus.ts';
@@ -26,7 +26,7 @@ import { createTimeline, readTimeline } from './timeline-file.ts';
 export async function withRecords(
   run: Run,
   directory: RunDirectory,
-  { canSimulate = true }: ExplainOptions = {},
+  { canSimulate = true }: Pick<ExplainOptions, 'canSimulate'> = {},
 ): Promise<{ readonly run: Run; readonly problems: readonly string[] }> {
   const saved = readTimeline(run);
   const warnings: string[] = [];
@@ -38,15 +38,17 @@ export async function withRecords(
     };
   let recording: Promise<ProtocolRecording | null> | undefined;
   const record = async (): Promise<ProtocolRecording | null> =>
-    canSimulate ? (recording ??= recordProtocol(run).catch(() => null)) : null;
+    canSimulate ? (recording ??= recordProtocol(run)) : null;
+  // The story reports the error.
+  const tryRecord = (): Promise<ProtocolRecording | null> => record().catch(() => null);
   const messages = await loadOrCreate(
     directory,
     { file: messagesFile, lists: ['windows'] },
-    async () => (await record())?.messages ?? null,
+    async () => (await tryRecord())?.messages ?? null,
   );
   const withMessages = { ...run, ...(messages && { messages }) };
   const lacksTimeline = saved.timeline === undefined && needsTimeline(run.results);
-  const traced = lacksTimeline ? await record() : null;
+  const traced = lacksTimeline ? await tryRecord() : null;
   const listNodeEvents = (): readonly TimelineEvent[] =>
     traced?.events ?? listSavedEvents(withMessages, [...readNodeLogs(join(run.path, historyFile))]);
   const { timeline, problems } = lacksTimeline
@@ -59,7 +61,7 @@ export async function withRecords(
   const explanation = await loadOrCreate(
     directory,
     { file: explanationFile, lists, isOutdated, isProvisional: !canSimulate },
-    () => explainRun(recorded, { canSimulate }).catch(warn('the story')),
+    () => explainRun(recorded, { canSimulate, record }).catch(warn('the story')),
   );
   return {
     run: { ...recorded, ...(explanation && { explanation }) },

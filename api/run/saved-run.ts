@@ -64,6 +64,8 @@ export interface RunRequest extends TestRequest {
   readonly facts?: Readonly<Record<string, Json>>;
   /** The caller deletes the run if it is valid, so a valid run needs no reports. */
   readonly dropsValid?: boolean;
+  /** Called with what the run has recorded, before it is checked. */
+  readonly onExecuted?: (execution: Execution) => void;
   /** Present if the seed has failed before. Its recorder must be the trace of the world. */
   readonly rerun?: Rerun | undefined;
   /** The failure that this run repeats, with the checksum of its run if that was a program's. */
@@ -196,6 +198,7 @@ export async function recordRun(
   const problems: string[] = [];
   const collectFacts = ({ facts }: Execution) => maskData({ ...describeTest().facts, ...facts });
   const evaluate = async (recorded: Execution): Promise<Results> => {
+    request.onExecuted?.(recorded);
     const test = jsonArtifact(planFile, { ...describeTest(), facts: collectFacts(recorded) });
     // From here on, a full disk must not prevent the verdict from being shown.
     problems.push(...(await tryWriteArtifacts(directory, [test])));

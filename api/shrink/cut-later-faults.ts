@@ -2,9 +2,9 @@
 // to the last needed fault, so it works where any other change makes the failure disappear.
 import type { FaultExperiment } from '../../core/verdict/cause.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
+import { type RunCut, findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
-import { saveExperiment } from '../experiment/save-experiment.ts';
+import { saveExperiments } from '../experiment/save-experiment.ts';
 import { simulateShortened } from '../experiment/shortened-run.ts';
 import type { SimulatingPool } from '../attempts/simulating-pool.ts';
 import { maskPlan } from '../plan/masked-settings.ts';
@@ -29,34 +29,40 @@ export async function cutLaterFaults(
   const { saved, request, budget, work, onAttempt } = search;
   const { parts } = request;
   const { plan } = saved.test;
-  const failingActs = new Set<number>();
-  const run = async (maxActs: number) => {
+  /** The runs that have failed, by their number of acts. */
+  const failing = new Map<number, RunCut>();
+  const run = async (cut: RunCut) => {
     if (!budget.hasRoom(budgetShare)) return undefined;
     onAttempt('last needed fault', plan);
     budget.spend();
-    const shortened = await pool.shorten(plan, maxActs);
+    const shortened = await pool.shorten(plan, cut);
     if (shortened !== undefined && shortened.bugs.length > 0)
-      failingActs.add(shortened.acts.length);
+      failing.set(shortened.acts.length, cut);
     return shortened;
   };
   const earlier = saved.bug.cause?.experiment;
   const isFinished = earlier !== undefined && earlier.outcome !== 'unfinished';
   const experiment = isFinished
     ? earlier
-    : await findNeededAct({ bug: saved.bug, remembered: [], run });
+    : await findNeededAct({ bug: saved.bug, remembered: [], timeMs: plan.timeMs, run });
   if (experiment === undefined) return undefined;
   const acts = experiment.outcome === 'no-fault' ? 0 : experiment.act.number;
   if (isFinished) {
-    await run(acts);
+    await run({ maxActs: acts });
   } else {
     const masked = { ...saved, test: { ...saved.test, plan: maskPlan(plan, parts.system) } };
     const seed = work.signal?.aborted === true ? undefined : { plan, parts };
-    const problems = await saveExperiment(masked, { bugNumber: saved.bugNumber, experiment }, seed);
+    const problems = await saveExperiments(
+      masked,
+      [{ bugNumber: saved.bugNumber, experiment }],
+      seed,
+    );
     for (const problem of problems) work.onNote?.(`warning: ${problem}`);
   }
-  if (!failingActs.has(acts) || work.signal?.aborted === true) return { experiment };
+  const cut = failing.get(acts);
+  if (cut === undefined || work.signal?.aborted === true) return { experiment };
   // The pool has shown that this run ends, but has not kept its history.
-  const { execution, results } = (await simulateShortened(plan, acts, parts)).simulated;
+  const { execution, results } = (await simulateShortened(plan, cut, parts)).simulated;
   const { history, statusSamples, mainEndNs } = execution;
   const { verdict } = results;
   const original = findSymptom(recorded.history, saved.results.verdict, recorded.statusSamples);

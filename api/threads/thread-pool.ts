@@ -4,6 +4,7 @@ import type { Worker, WorkerOptions } from 'node:worker_threads';
 import { channel } from '../../core/concurrent/channel.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { listBuilds } from '../../worlds/simulator/go/build.ts';
+import { countPayingThreads } from './paying-threads.ts';
 import { watchTimeBudget } from './time-budget.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
@@ -32,10 +33,22 @@ interface TaskLimits {
   readonly interrupted: AbortSignal | undefined;
 }
 
-/** Threads that each handle one task at a time. A thread gets the task with `builds`, and posts one response. */
-export interface ThreadPool<Task, Response> extends AsyncDisposable {
+/** It handles one task at a time. It gets the task with `builds`, and posts one response. */
+interface Thread<Task, Response> extends AsyncDisposable {
   ask(task: Task, limits: TaskLimits): Promise<ThreadReply<Response>>;
 }
+
+export interface ThreadPool<Task, Response> extends Thread<Task, Response> {
+  /** Returns how many tasks it runs at once by now. That never falls. */
+  readonly size: () => number;
+  /** Resolves when it has this size, which may be never. */
+  readonly waitForSize: (size: number) => Promise<void>;
+}
+
+/** A fixed number of threads, or as many as will pay, up to `max`. `expectedTasks` is absent if it is unknown. */
+export type PoolSize =
+  | number
+  | { readonly max: number; readonly expectedTasks?: number | undefined };
 
 /** CPU time limit per run. A simulated minute normally takes less than a second. */
 const deadlineMs = 120_000;
@@ -59,28 +72,57 @@ export function getRunBudgetMs(plan: Plan): number {
   return getNodeKind(plan) === 'program' ? programDeadlineMs : deadlineMs;
 }
 
+/** One task can take minutes, so a pool also reconsiders its size between two results. */
+const growthIntervalMs = 250;
+
 /** Creates a pool whose threads start when they get their first task. */
 export function createThreadPool<Task extends PlanTask, Response extends { readonly kind: string }>(
   startWorker: StartWorker,
-  size: number,
+  wanted: PoolSize,
 ): ThreadPool<Task, Response> {
-  const threads = Array.from({ length: size }, () => createThread<Task, Response>(startWorker));
+  const { max, expectedTasks: expected } = typeof wanted === 'number' ? { max: wanted } : wanted;
+  const threads = Array.from({ length: max }, () => createThread<Task, Response>(startWorker));
   // The thread that was used last gets the next task, so that tasks in a row keep to one with optimized code.
   const idle = [...threads];
-  const turns = channel<null>(size);
-  for (const _ of threads) void turns.send(null);
+  const turns = channel<null>(max);
+  const sizesReached = threads.map(() => Promise.withResolvers<undefined>());
+  const load = { threads: 0, begun: 0, busyMs: 0, waiting: 0, expected };
+  let size = 0;
+  let measuredMs = performance.now();
+  /** Must precede every change of `idle`. */
+  const grow = (): void => {
+    const nowMs = performance.now();
+    load.busyMs += (max - idle.length) * (nowMs - measuredMs);
+    load.threads = Math.max(load.threads, max - idle.length);
+    measuredMs = nowMs;
+    const paying = typeof wanted === 'number' ? max : Math.min(max, countPayingThreads(load));
+    for (; size < paying; size++) {
+      void turns.send(null);
+      sizesReached[size]?.resolve(undefined);
+    }
+  };
+  grow();
+  const timer = setInterval(grow, growthIntervalMs).unref();
   return {
+    size: () => size,
+    waitForSize: async (awaited) => await sizesReached[awaited - 1]?.promise,
     async ask(task, limits) {
+      load.waiting++;
       await turns.receive();
-      const own = idle.pop() as ThreadPool<Task, Response>;
+      load.waiting--;
+      load.begun++;
+      grow();
+      const own = idle.pop() as Thread<Task, Response>;
       try {
         return await own.ask(task, limits);
       } finally {
+        grow();
         idle.push(own);
         void turns.send(null);
       }
     },
     async [Symbol.asyncDispose]() {
+      clearInterval(timer);
       await Promise.all(threads.map((each) => each[Symbol.asyncDispose]()));
     },
   };
@@ -89,7 +131,7 @@ export function createThreadPool<Task extends PlanTask, Response extends { reado
 /** Creates a handle for one worker thread, which is replaced if it dies, times out or is old. */
 function createThread<Task extends PlanTask, Response extends { readonly kind: string }>(
   startWorker: StartWorker,
-): ThreadPool<Task, Response> {
+): Thread<Task, Response> {
   let worker: Worker | null = null;
   let programRuns = 0;
   const end = async (): Promise<void> => {

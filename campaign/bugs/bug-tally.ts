@@ -128,13 +128,20 @@ export class BugTally {
     return listDigestBugs(line).every((bug) => this.#seen.has(this.#formatSeen(line, bug)));
   }
 
+  /** Whether each bug of a run has a saved run already. */
+  hasExamples(line: ResultLine): boolean {
+    return listOccurrences(line).every(
+      (each) => (this.#groups.get(this.#classify(each).key)?.saved.length ?? 0) > 0,
+    );
+  }
+
   /**
    * Whether a counted run is among the first `each` of one of its bugs, a better example than those chosen
    * so far, or a new variety of an approximate bug. The caller is expected to save it then.
    */
   chooseExample(line: ResultLine, each: number): boolean {
     let isChosen = false;
-    for (const [group, occurrence] of this.#findGroups(listOccurrences(line, undefined))) {
+    for (const [group, occurrence] of this.#findGroups(listOccurrences(line))) {
       const rivals = [...group.chosen, ...group.saved.map(([saved]) => saved)];
       const isNewVariety = group.varieties.some((first) => first.line === line);
       const isBetter = rivals.every((rival) => byQuality(occurrence, rival) < 0);

@@ -46,7 +46,7 @@ describe('a new bug of a campaign', () => {
       ...unsynced,
       signal: interrupt.signal,
       onProgress(step) {
-        if (step.phase === 'saving' && step.examined?.runs === 1) interrupt.abort();
+        if (step.phase === 'saving' && step.examined?.runs === 0) interrupt.abort();
       },
     });
     const [bug] = summary.bugs;

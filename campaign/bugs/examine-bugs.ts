@@ -12,7 +12,9 @@ import { findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { BugSummary } from '../../core/run/bug-summary.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
+import type { BugExperiment } from '../../api/experiment/save-experiment.ts';
 import type { Planner } from '../combinations.ts';
+import type { FailureSaver } from '../saver.ts';
 import type { ExperimentPool } from '../simulator-pool.ts';
 import type { BugGroup, BugTally } from './bug-tally.ts';
 import { readResults } from '../../api/readers/read-results.ts';
@@ -28,6 +30,7 @@ export interface Examination {
   readonly bugs: BugTally;
   readonly planners: readonly Planner[];
   readonly pool: ExperimentPool;
+  readonly saver: Pick<FailureSaver, 'wholeRuns' | 'report'>;
   readonly workers: number;
   /** Once it has aborted, no further run begins, and each experiment keeps what it has shown. */
   readonly signal: AbortSignal;
@@ -35,44 +38,44 @@ export interface Examination {
   readonly onRun: (progress: Readonly<Record<'done' | 'total' | 'runs', number>>) => void;
 }
 
-/** Resolves with what could not be saved. */
-export async function examineBugs(examination: Examination): Promise<readonly string[]> {
-  const { bugs, planners, pool, workers, signal, onRun } = examination;
+export async function examineBugs(examination: Examination): Promise<void> {
+  const { bugs, planners, pool, saver, workers, signal, onRun } = examination;
   const groups = bugs.listGroups().filter(isExaminable).slice(0, maxExaminedBugs);
   const progress = { done: 0, total: groups.length, runs: 0 };
-  const problems: string[] = [];
-  const examine = async ({ saved: [example], scope }: BugGroup): Promise<void> => {
-    if (example === undefined) return;
+  const examine = async ({ saved: [example], scope }: BugGroup): Promise<BugExperiment[]> => {
+    if (example === undefined) return [];
     const [{ bug, bugNumber, line }, path] = example;
     const cause = await readCause(path, bugNumber);
     // A resumed campaign may have finished this experiment before.
     const { outcome = 'unfinished' } = cause?.experiment ?? {};
-    if (cause === undefined || outcome !== 'unfinished') return;
+    if (cause === undefined || outcome !== 'unfinished') return [];
     const plan = (planners[line.combination] as Planner).planFor(line.seed);
     const endMs = performance.now() + maxExperimentMs;
     const experiment = await findNeededAct({
       bug,
       remembered: scope.remembered,
-      async run(maxActs) {
+      timeMs: plan.timeMs,
+      whole: saver.wholeRuns.get(path),
+      async run(cut) {
         if (signal.aborted || performance.now() > endMs) return undefined;
         onRun({ ...progress, runs: progress.runs++ });
-        return pool.shorten(plan, maxActs);
+        return pool.shorten(plan, cut);
       },
     });
-    if (experiment === undefined) return;
-    const annotation = { path, bugNumber, experiment, readsStacks: !signal.aborted };
-    const unwritten = await pool.annotate(plan, annotation);
-    problems.push(...unwritten.map((problem) => `seed ${line.seed}: ${problem}`));
+    return experiment === undefined ? [] : [{ bugNumber, experiment }];
   };
   // Two bugs of one run would both rewrite its results.
   const byRun = Map.groupBy(groups, ({ saved }) => saved[0]?.[1]);
   await forEachConcurrent(byRun.values(), { workers, signal }, async (ofRun) => {
+    const experiments: BugExperiment[] = [];
     for (const group of ofRun) {
-      await examine(group);
+      experiments.push(...(await examine(group)));
       progress.done++;
     }
+    const example = ofRun[0]?.saved[0];
+    if (example !== undefined && experiments.length > 0)
+      await saver.report(example[0].line, example[1], experiments);
   });
-  return problems;
 }
 
 /** A run of a regression test has a plan of its own, and its bug is understood already. */

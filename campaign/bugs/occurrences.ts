@@ -11,7 +11,7 @@ export interface Occurrence {
   readonly command?: string | undefined;
 }
 
-export function listOccurrences(line: ResultLine, command: string | undefined): Occurrence[] {
+export function listOccurrences(line: ResultLine, command?: string): Occurrence[] {
   return listDigestBugsAndDoubts(line).map((bug, at) => ({
     bug,
     bugNumber: at + 1,

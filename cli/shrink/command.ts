@@ -1,6 +1,7 @@
 import { Args } from '@oclif/core';
 import { validateOptions } from '../../api/options/accept.ts';
 import { shrinkOptions } from '../../api/shrink/options.ts';
+import { tuneForSimulation } from '../../api/v8-flags.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { historyFileFlags, pickHistoryFileOptions } from '../check/flags.ts';
 import { flagsFor, optionsAmong, quietFlag } from '../shared/flags.ts';
@@ -61,6 +62,7 @@ export default class Shrink extends BaseCommand {
     const { shrink } = await import('../../api/shrink/shrink.ts');
     const { describeShrinking, outputShrink } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
+    tuneForSimulation();
     const shrunk = await withProgress(
       { quiet: flags.quiet || this.jsonEnabled(), describe: describeShrinking },
       (progress) => shrink({ ...options, run: args.run, ...progress }),

@@ -20,6 +20,8 @@ export interface VirtualTime {
   observe?(intervalMs: number, observer: () => void): () => void;
   /** @internal Every fault asks before it acts. */
   readonly admitAct?: AdmitAct;
+  /** @internal Ends the main phase at this time of the run's clock, and changes nothing before it. */
+  readonly workloadEndNs?: number | undefined;
   /** Advances time until the work is done. The work must await only timers of this clock. */
   run<Result>(work: () => Promise<Result>): Promise<Result>;
 }

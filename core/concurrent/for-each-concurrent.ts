@@ -2,6 +2,8 @@
 export interface ConcurrencyOptions {
   /** The number of concurrent jobs; at least 1. */
   readonly workers: number;
+  /** Resolves when so many jobs may run at once. Default: at once. */
+  readonly waitForWorkers?: (workers: number) => Promise<void>;
   /** No job starts after it is aborted. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -13,24 +15,27 @@ export interface ConcurrencyOptions {
  */
 export async function forEachConcurrent<Job>(
   jobs: Iterable<Job>,
-  { workers, signal }: ConcurrencyOptions,
+  { workers, waitForWorkers, signal }: ConcurrencyOptions,
   work: (job: Job, failed: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const left = jobs[Symbol.iterator]();
   const failed = new AbortController();
   const isOver = (): boolean => failed.signal.aborted || signal?.aborted === true;
-  const runWorker = async (): Promise<void> => {
+  const ended = Promise.withResolvers<undefined>();
+  const runWorker = async (number: number): Promise<void> => {
+    if (waitForWorkers !== undefined) await Promise.race([waitForWorkers(number), ended.promise]);
     while (!isOver()) {
       const next = left.next();
-      if (next.done === true) return;
+      if (next.done === true) break;
       await work(next.value, failed.signal);
     }
+    ended.resolve(undefined);
   };
   const stop = (error: unknown): never => {
     failed.abort();
     throw error;
   };
-  await Promise.all(Array.from({ length: workers }, () => runWorker().catch(stop)));
+  await Promise.all(Array.from({ length: workers }, (_, at) => runWorker(at + 1).catch(stop)));
 }
 
 /** Like `forEachConcurrent`, but returns the results in the order of the jobs. */

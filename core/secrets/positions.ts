@@ -36,8 +36,8 @@ const passwordFlags: readonly (readonly [program: RegExp, flag: string])[] = [
   [/\b(?:mysql(?:admin)?|mariadb(?:-admin)?|mongo(?:sh)?|cqlsh|sshpass)["']?\s/, '-p'],
 ];
 
-/** A word and its separator: `name=`, `"name": ` or `--name `. In `-pVALUE` there is none. */
-const label = /(?<![\w.-])(?:(-p)(?=[^\s=-])|([\w.-]+)(\\?["']?[ \t]*[=:][ \t]*|[ \t]+))/g;
+/** A word and its separator: `name=`, `"name": ` or `--name `. In `-pVALUE` there is none. A word without one matches too, so that a long value is passed only once. */
+const label = /(?<![\w.-])(?:(-p)(?=[^\s=-])|([\w.-]+)(\\?["']?[ \t]*[=:][ \t]*|[ \t]+)?)/g;
 const urlLogin = /(?<=:\/\/)[^\s/"']+(?=@)/g;
 
 /** Finds the positions of secrets, in order. They may overlap. */
@@ -47,6 +47,7 @@ export function findSecretPositions(
 ): readonly SecretPosition[] {
   const positions: SecretPosition[] = [];
   for (const { 0: whole, 1: flag, 2: word, 3: separator = '', index } of text.matchAll(label)) {
+    if (flag === undefined && separator === '') continue;
     const found = { text, name: flag ?? word ?? '', separator, index, end: index + whole.length };
     const position = readPosition(found, isSecret);
     if (position !== null && position.value !== '') positions.push(position);

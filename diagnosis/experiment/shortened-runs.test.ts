@@ -4,6 +4,7 @@ import { rngOf } from '../../core/math/rng.ts';
 import type { FaultAct } from '../../core/verdict/cause.ts';
 import type { RememberedBug } from '../bugs/matching.ts';
 import {
+  type RunCut,
   type ShortenedRun,
   type ShortenedRunBug,
   findNeededAct,
@@ -29,13 +30,17 @@ async function examine(
     text: '',
   }));
   const tried: number[] = [];
-  const run = (maxActs: number): Promise<ShortenedRun | undefined> => {
+  const ends: (number | undefined)[] = [];
+  const run = ({ maxActs, workloadEndNs }: RunCut): Promise<ShortenedRun | undefined> => {
+    ends.push(workloadEndNs);
     const own = acts.slice(0, maxActs);
     tried.push(own.length);
     const shown = show(own.length);
     return Promise.resolve(shown && { acts: own, bugs: [], hasGap: false, ...shown });
   };
-  return { experiment: await findNeededAct({ bug, remembered, run }), tried };
+  // The workload goes on for 1,000 ns after a violation.
+  const subject = { bug, remembered, timeMs: 0.008, run };
+  return { experiment: await findNeededAct(subject), tried, ends };
 }
 
 it('names an act with which the seed fails and without which it does not, whichever runs fail', async () => {
@@ -60,6 +65,29 @@ it('names an act with which the seed fails and without which it does not, whiche
 it('tries no act after the violation if an earlier one suffices', async () => {
   const { tried } = await examine(100, (acts) => ({ bugs: acts < 4 ? [] : [{ ...bug, atNs: 4 }] }));
   expect(tried).toEqual([100, 0, 2, 3, 4]);
+});
+
+it.each([
+  ['a wrong result', { atNs: 2 }, [undefined, undefined, 1002, 1002, 1005, 1003, 1004]],
+  [
+    'lost data',
+    { atNs: 2, isStorageFailure: true },
+    [undefined, 1002, 1002, 1002, 1005, 1003, 1004],
+  ],
+  ['an outage', {}, [undefined, undefined, undefined, undefined, undefined]],
+] as const)(
+  'ends the workload soon after %s and the last act, if it can',
+  async (_, more, ends) => {
+    const show = (acts: number) => ({ bugs: acts < 4 ? [] : [{ ...bug, ...more }] });
+    expect(await examine(8, show)).toMatchObject({ ends, experiment: { act: { number: 4 } } });
+  },
+);
+
+it('does not repeat a whole run that has been recorded', async () => {
+  const whole = { acts: [], bugs: [bug], hasGap: false };
+  const run = (): never => expect.unreachable();
+  const experiment = await findNeededAct({ bug, remembered: [], timeMs: 1000, whole, run });
+  expect(experiment).toMatchObject({ outcome: 'no-fault', runs: 1 });
 });
 
 it('ends after a fixed number of runs', async () => {

@@ -10,6 +10,13 @@ import { type RememberedBug, findRemembered, isFollowed } from '../bugs/matching
 import type { RunBug, ShownBug } from '../bugs/run-bugs.ts';
 import { chooseLimit } from './bisect.ts';
 
+/** How a run of an experiment differs from its seed. */
+export interface RunCut {
+  readonly maxActs: number;
+  /** When the workload ends and the final checks begin, on the run's clock. Default: as planned. */
+  readonly workloadEndNs?: number | undefined;
+}
+
 /** All that the experiment needs to know of one run. It is plain JSON. */
 export interface ShortenedRun {
   /** The acts that its faults were allowed, in order. */
@@ -28,6 +35,8 @@ export interface ShortenedRunBug
   readonly atNs?: number | undefined;
   /** Set if clients or replicas saw something wrong. A run lists only the first of those as a bug. */
   readonly isWrongResult?: true;
+  /** Set if the records link it to what a fault did to a file. */
+  readonly isStorageFailure?: true;
 }
 
 export interface ExperimentSubject {
@@ -35,9 +44,16 @@ export interface ExperimentSubject {
   readonly bug: ShownBug & Pick<RunBug, 'summary'>;
   /** The bugs of the project. One with the same symptom must not pass for this one. */
   readonly remembered: readonly RememberedBug[];
-  /** Runs the seed with at most this many acts. Resolves with undefined to end the experiment. */
-  readonly run: (maxActs: number) => Promise<ShortenedRun | undefined>;
+  /** The planned length of the workload. */
+  readonly timeMs: number;
+  /** The run with all acts, if that was recorded when it was saved. */
+  readonly whole?: ShortenedRun | undefined;
+  /** Runs the seed. Resolves with undefined to end the experiment. */
+  readonly run: (cut: RunCut) => Promise<ShortenedRun | undefined>;
 }
+
+/** After the violation and the last act, the workload goes on for this share of its time, which is two elections of a slow program. */
+const aftermathShare = 1 / 8;
 
 /** These suffice if one of the first thousand acts is the last needed one, and precedes the violation. */
 export const maxExperimentRuns = 13;
@@ -46,7 +62,7 @@ export const maxExperimentRuns = 13;
 export async function findNeededAct(
   subject: ExperimentSubject,
 ): Promise<FaultExperiment | undefined> {
-  const whole = await subject.run(Infinity);
+  const whole = subject.whole ?? (await subject.run({ maxActs: Infinity }));
   const original = whole && findSameBug(whole, subject);
   if (whole === undefined || original === undefined) return undefined;
   const { acts } = whole;
@@ -57,7 +73,9 @@ export async function findNeededAct(
     chooseLimit({ passing: longest?.limit, failing: shortest.limit }, likely);
   let runs = 1;
   for (let limit = chooseNext(); limit !== undefined; limit = chooseNext()) {
-    const run = runs < maxExperimentRuns ? await subject.run(limit) : undefined;
+    const workloadEndNs = chooseWorkloadEnd(original, acts, limit, subject.timeMs);
+    const cut = { maxActs: limit, workloadEndNs };
+    const run = runs < maxExperimentRuns ? await subject.run(cut) : undefined;
     if (run === undefined) break;
     runs++;
     const isSameUntilViolation = original.atNs !== undefined && limit >= likely;
@@ -76,6 +94,23 @@ export async function findNeededAct(
     return shortest.limit === acts.length ? undefined : { outcome: 'unfinished', act, ...shown };
   const otherBug = longest?.run.bugs.find((each) => !isDoubt(each))?.title;
   return { outcome: 'last-needed', act, ...shown, ...(otherBug !== undefined && { otherBug }) };
+}
+
+/**
+ * A run has to do only the damage that the whole one did, since the final checks find it. Most of its time
+ * would pass after that. But a failure that needs no fault can come at any time, and must not be blamed on a
+ * fault that merely came before it, so the run without acts has its full length unless the records rule that out.
+ */
+function chooseWorkloadEnd(
+  { atNs, isStorageFailure }: ShortenedRunBug,
+  acts: readonly FaultAct[],
+  limit: number,
+  timeMs: number,
+): number | undefined {
+  if (atNs === undefined) return undefined;
+  const followsFault = acts.some((act) => act.atNs <= atNs);
+  if (limit === 0 && followsFault && isStorageFailure !== true) return undefined;
+  return Math.max(atNs, acts[limit - 1]?.atNs ?? 0, 0) + aftermathShare * timeMs * 1e6;
 }
 
 function findSameBug(

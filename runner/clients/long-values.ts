@@ -150,22 +150,28 @@ function createText(number: number, length = 0): string | undefined {
   const start = `v-${number}-`;
   if (length < start.length || !header.test(start)) return undefined;
   const offset = rngOf(number, 'offset').int(0, fillerLength - 1);
-  const filler = getFiller().repeat(1 + Math.ceil(length / fillerLength));
-  return start + filler.slice(offset, offset + length - start.length);
+  return start + getFiller(offset + length).slice(offset, offset + length - start.length);
 }
 
 const fillerLength = 2 ** 16;
-let filler: string | undefined;
+let longestFiller = '';
+
+/** Returns the filler, repeated to at least this length. V8 slices a string without copying it. */
+function getFiller(minLength: number): string {
+  if (longestFiller.length < minLength) {
+    const unit = longestFiller.slice(0, fillerLength) || createFiller();
+    longestFiller = unit.repeat(Math.ceil(minLength / fillerLength));
+  }
+  return longestFiller;
+}
 
 /** Random hexadecimal digits need no escaping, resist compression, and spell no word of an error message. */
-function getFiller(): string {
-  if (filler !== undefined) return filler;
+function createFiller(): string {
   // Only a thread's first run gets here, so this must not count among the random draws of a run.
   let state = 1;
   const digits = Array.from({ length: fillerLength }, () => {
     state = Math.imul(state, 1_664_525) + 1_013_904_223;
     return (state >>> 28).toString(16);
   });
-  filler = digits.join('');
-  return filler;
+  return digits.join('');
 }

@@ -46,7 +46,8 @@ export function createWorkloadDriver(
   const { plan } = test;
   let resumedUntilNs: number | undefined;
   let resumptions = 0;
-  const endNs = (): number => resumedUntilNs ?? findMainEndNs(test, faults);
+  const cutNs = test.world.time?.workloadEndNs ?? Infinity;
+  const endNs = (): number => resumedUntilNs ?? Math.min(cutNs, findMainEndNs(test, faults));
   const isRealTime = getNodeKind(test.plan) === 'real';
   const listed = listPlanned(plan);
   const replayed = listed && isRealTime ? keepInStep(listed, faults.lagNs) : listed;

@@ -20,6 +20,8 @@ export interface KeyReadOptions {
   readonly into?: Recorder;
   /** A node that is down. The others are then asked again only for keys that have no result. */
   readonly without?: NodeId;
+  /** Reads only this many keys. Default: all. */
+  readonly maxKeys?: number | undefined;
 }
 
 export interface KeyReadResult {
@@ -59,7 +61,8 @@ export async function readKeysOnEveryNode(
 ): Promise<KeyReadResult> {
   const { test, recorder, workers, listener, earlyStop } = context;
   const { clock, plan, workload } = test;
-  const reading = new Reading(context, workload.finalReads?.(plan, recorder.history()) ?? []);
+  const reads = workload.finalReads?.(plan, recorder.history()) ?? [];
+  const reading = new Reading(context, reads.slice(0, options.maxKeys));
   const timeoutMs = deadlinesMs[options.stage];
   const isReadback = options.stage === 'readback';
   const forEveryNode = new Deadline(clock, timeoutMs);

@@ -39,7 +39,7 @@ export interface Simulation extends VirtualTime {
   use(resource: Disposable): void;
 }
 
-export interface SimulationOptions {
+export interface SimulationOptions extends Pick<VirtualTime, 'workloadEndNs'> {
   readonly trace?: Trace | undefined;
   /** Decides whether a fault may act at a time of the simulation. Default: always. */
   readonly admitAct?: ((act: ProposedAct, timeNs: number) => boolean) | undefined;
@@ -63,6 +63,7 @@ const maxPendingEvents = 1_000_000;
 export function createSimulation({
   trace,
   admitAct = () => true,
+  workloadEndNs,
   isUnoptimized = false,
 }: SimulationOptions = {}): Simulation {
   const queue = createEventQueue();
@@ -116,6 +117,7 @@ export function createSimulation({
     observe: (intervalMs, act) => observers.add(nowNs, intervalMs * 1e6, act),
     trace,
     admitAct: (act) => admitAct(act, nowNs),
+    workloadEndNs,
     isUnoptimized,
     after,
     timer,

@@ -16,12 +16,18 @@
 // An experiment must not cure what it examines. A leader may wrongly remember that it cannot reach a
 // follower, and forgets that when it restarts. So the leader is stopped last, and a stop that has
 // failed is repeated before any other node is restarted.
+//
+// Reading every key is most of the cost. If the nodes replicate one log, the stop of a follower changes no
+// answer of the leader, and what a restart has done to that follower shows in the last stop. So such
+// a stop reads only a few keys.
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import { countMinority, listFailoverRoles } from '../../../core/system/roles.ts';
 import { recoverWithRestarts } from '../../faults/restarts.ts';
-import { isSettledByMajority } from '../../observer.ts';
+import { findLeader, isSettledByMajority } from '../../observer.ts';
+import { isSharded } from '../../shards.ts';
 import type { RunContext } from '../../run-context.ts';
 import { readKeysOnEveryNode } from '../key-reads.ts';
 import { getRestartTimeoutMs } from '../../../core/cluster/world-traits.ts';
@@ -49,6 +55,8 @@ const rejoining = { elections: 2, minMs: 1000 };
  * costs a restart and a read of every key, so the other runs stop only the leader.
  */
 const thoroughFraction = 1 / 4;
+/** Enough to show whether the other nodes serve. */
+const keysWithoutFollower = 16;
 
 /** Runs the check, and reports the first stop after which the cluster did not serve. */
 export async function readWithStoppedNodes(context: RunContext): Promise<OutageReport | undefined> {
@@ -60,7 +68,8 @@ export async function readWithStoppedNodes(context: RunContext): Promise<OutageR
   for (const node of stopped) {
     if (context.earlyStop.violated()) return undefined;
     if (node !== stopped[0]) await waitForRejoin(context);
-    const outage = await readWithout(context, node);
+    const leader = stopped.at(-1)?.id;
+    const outage = await readWithout(context, node, node.id === leader ? undefined : leader);
     if (outage === undefined) continue;
     return outage.isWaitOver === true ? examineStop(context, node, outage) : outage;
   }
@@ -100,14 +109,29 @@ export async function readWithoutOneOf(
   return outage;
 }
 
-async function readWithout(context: RunContext, node: Node): Promise<OutageReport | undefined> {
-  context.meter.say(`reading every key without ${node.id}`);
+/** Whether this node alone leads, and every node that responds is a replica of its log. */
+export function leadsOneLog(sample: StatusSample | undefined, leader: NodeId | undefined): boolean {
+  if (sample === undefined || isSharded(sample) || !isSettledByMajority(sample)) return false;
+  const statuses = Object.values(sample.statuses);
+  const areReplicas = statuses.every((each) => each === null || each.appliedIndex !== undefined);
+  return areReplicas && leader !== undefined && findLeader(sample) === leader;
+}
+
+/** `laterStop` is the node that will be stopped last, if that is another. */
+async function readWithout(
+  context: RunContext,
+  node: Node,
+  laterStop?: NodeId,
+): Promise<OutageReport | undefined> {
+  context.meter.say(`reading without ${node.id}`);
   const why = 'to read from the other nodes';
   const outage = await whileStopped(context, { node, why }, async () => {
     if (context.test.system.driver.reportsLeader === true) await waitForLeader(context, node);
     const failover = assessFailover(context, node.id);
     const mustServe = failover !== 'none';
-    const options = { stage: 'recovery', retry: mustServe, without: node.id } as const;
+    const isUnchanged = leadsOneLog(context.observer.statusSamples.at(-1), laterStop);
+    const maxKeys = isUnchanged ? keysWithoutFollower : undefined;
+    const options = { stage: 'recovery', retry: mustServe, without: node.id, maxKeys } as const;
     // A slow failover counts only if the system is known to have one.
     const timed = failover === 'shown' ? context : { ...context, recoveryTimer: undefined };
     const { unread } = await readKeysOnEveryNode(timed, options);

@@ -5,7 +5,7 @@ import { historyOf } from '../../core/history/history.ts';
 import type { Run } from '../../core/run/run.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { simulate } from '../evaluate/simulate.ts';
-import { recordProtocol } from './trace-messages.ts';
+import { recordProtocol } from './record-protocol.ts';
 
 const traceViolationMessages = async (run: Run) => (await recordProtocol(run))?.messages ?? null;
 
@@ -45,6 +45,19 @@ describe('the messages around a violation', () => {
       expect(messages.some(({ arrivedNs }) => arrivedNs !== null)).toBe(true);
     }
     expect(await traceViolationMessages(run)).toEqual(record);
+  });
+
+  it('end soon after a wrong result, and so do the other events', async () => {
+    const run = await simulated({ reads: 'local', time: '5s' });
+    const { events, trace } = (await recordProtocol(run))!;
+    const violationNs = run.results.causes![0]!.violation.atNs!;
+    expect(violationNs).toBeLessThan(3e9);
+    expect(events.at(-1)).toMatchObject({ kind: 'omitted' });
+    expect(Math.max(...events.map(({ timeNs }) => timeNs!))).toBeLessThan(violationNs + 1e9);
+    // The seed loses a few messages, but those in flight at the end must not count as lost.
+    const lastSent = events.filter(({ kind }) => kind === 'send' || kind === 'lost').slice(-4);
+    expect(lastSent.map(({ kind }) => kind)).toContain('send');
+    expect(trace?.turns.length).toBeGreaterThan(0);
   });
 
   it('are also recorded for an invariant violation', async () => {
