@@ -1,5 +1,6 @@
 // The reader of a campaign's files. The texts in this file are those of format 1, and do not follow the
 // wording of later versions. A line does not state its format, so upgrading today's changes nothing.
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type StoredIdentity,
@@ -11,8 +12,14 @@ import { createUntried } from '../core/verdict/obligations.ts';
 import type { BugIdentity } from '../core/verdict/bug.ts';
 import { formatIdentity, isSameBug } from '../diagnosis/bugs/identity.ts';
 import { formatPattern } from '../diagnosis/bugs/matching.ts';
-import type { CampaignSummary } from '../core/run/campaign-summary.ts';
-import { readStored, upgradeCommand, upgradeFaultCounts, upgradeWords } from '../results/format.ts';
+import type { CampaignSummary, Example } from '../core/run/campaign-summary.ts';
+import {
+  hasValidity,
+  readStored,
+  upgradeCommand,
+  upgradeFaultCounts,
+  upgradeWords,
+} from '../results/format.ts';
 import { resultKinds } from '../results/kinds.ts';
 import type { DigestBug } from './bugs/digest-bugs.ts';
 import type { RegressionLine } from './bugs/regressions.ts';
@@ -63,6 +70,29 @@ export async function readCampaignEnd(directory: string): Promise<CampaignEnd | 
   if (saved === null) return null;
   const reachedTimeLimit = saved.endedEarly === 'the time limit ran out';
   return { reachedTimeLimit, ...saved } as unknown as CampaignEnd;
+}
+
+/** The verdict that a campaign has saved, with the runs that its report names. */
+export interface CampaignOutcome extends Pick<CampaignSummary, 'valid' | 'reason'> {
+  readonly systems: readonly string[];
+  readonly examples: readonly Pick<Example, 'seed' | 'reason' | 'path'>[];
+}
+
+/** Reads the verdict in `summary.json`. Resolves with undefined if there is none, and throws `UsageError` if it is invalid. */
+export async function readCampaignOutcome(directory: string): Promise<CampaignOutcome | undefined> {
+  const path = join(directory, resultKinds.campaign.end);
+  if (!existsSync(path)) return undefined;
+  const saved = (await readStored(path, hasValidity)) as unknown as Partial<CampaignSummary>;
+  const { combinations = [], bugs = [], doubts = [], failures = [], unknowns = [] } = saved;
+  const { valid, reason } = saved as CampaignOutcome;
+  const examples = [
+    ...bugs.flatMap(({ example, otherExamples = [] }) => [example ?? [], otherExamples].flat()),
+    ...doubts.flatMap(({ example }) => example ?? []),
+    ...[...failures, ...unknowns, ...(saved.otherFindings ?? [])].flatMap(
+      (group) => group.examples,
+    ),
+  ];
+  return { valid, reason, systems: combinations.map(({ system }) => system), examples };
 }
 
 /** Upgrades a parsed line of `results.jsonl`. */

@@ -58,7 +58,9 @@ describe('report.html', () => {
       `style-src 'sha256-${sha256(/<style>([\s\S]*)<\/style>/u.exec(page)![1]!)}'`,
     );
     expect(policy).toContain("default-src 'none'");
-    expect(page).not.toMatch(/\sstyle="|\son[a-z]+="|(?:src|href)="(?!#|data:image\/png;)/u);
+    expect(page).not.toMatch(
+      /\sstyle="|\son[a-z]+="|(?:src|href)="(?!#|data:image\/png;|nodes\/n\d\/node\.log")/u,
+    );
     expect(new Script(script![2]!)).toBeInstanceOf(Script);
   });
 

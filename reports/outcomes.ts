@@ -77,8 +77,12 @@ export function buildMetricRows(stats: RunStats, maxKinds: number): readonly Met
 }
 
 /** Says what the rows cover, and in an open loop what their times are. */
-export function explainMetricRows({ durationMs, scheduleDelayMs }: RunStats): string {
-  const scope = `This table and thresholds cover all ${duration(durationMs)} of the workload. A checker counts differently: it includes the operations after healing, and may leave out those that had no effect.`;
+export function explainMetricRows({
+  durationMs,
+  loadMs = durationMs,
+  scheduleDelayMs,
+}: RunStats): string {
+  const scope = `This table and thresholds cover all ${duration(loadMs)} of the workload. A checker counts differently: it includes the operations after healing, and may leave out those that had no effect.`;
   return scheduleDelayMs === undefined
     ? scope
     : `${scope} Operations show service time. Total latency, which thresholds use, includes the schedule delay.`;

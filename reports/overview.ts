@@ -76,7 +76,7 @@ function findExercised({ results: { exercised } }: Run): Exercised | undefined {
 /** Names the workload, the system and the size of the test. */
 export function describeTest({ plan, results: { stats } }: Run): string {
   const size = `${plural(plan.nodes, 'node')}, ${plural(plan.concurrency, 'client')}`;
-  const time = stats.durationMs > 0 ? ` for ${duration(stats.durationMs)}` : '';
+  const time = stats.durationMs > 0 ? ` for ${duration(stats.loadMs ?? stats.durationMs)}` : '';
   return `${shorten(plan.workload, 60)} on ${shorten(plan.system, 60)} (${plan.world}, ${size})${time}`;
 }
 

@@ -15,24 +15,28 @@ export const resultKinds = {
     noun: 'a run',
     marker: planFile,
     end: resultsFile,
+    report: 'report.html',
     commands: ['report', 'replay', 'shrink', 'remember', 'check', 'compare'],
   },
   bench: {
     noun: 'a benchmark',
     marker: benchFile,
     end: progressFile,
+    report: 'bench-report.html',
     commands: ['report', 'compare'],
   },
   campaign: {
     noun: 'a campaign',
     marker: 'campaign.json',
     end: 'summary.json',
+    report: 'summary.html',
     commands: ['campaign --resume', 'merge'],
   },
   exploration: {
     noun: 'an exploration',
     marker: 'exploration.json',
     end: 'exploration.json',
+    report: 'report.html',
     commands: ['report', 'replay'],
   },
 } as const;

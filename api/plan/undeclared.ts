@@ -35,15 +35,20 @@ export function doubtUndeclared(plan: Plan, workload: Workload, checker: Checker
     async check(history, context) {
       const verdict = await checker.check(history, context);
       if (verdict.valid !== 'invalid') return verdict;
+      let undecided: string | undefined;
       for (const [option, value] of listCandidates(undeclared, history)) {
         const weakened = parseCheckerFlags({ [toFlagName(option)]: value });
         const checkerOptions = { ...plan.checkerOptions, ...weakened } as Plan['checkerOptions'];
         const weaker = workload.checker({ ...plan, ...(checkerOptions && { checkerOptions }) });
-        if ((await weaker.check(history, context)).valid === 'invalid') continue;
+        const { valid } = await weaker.check(history, context);
+        if (valid === 'unknown') undecided ??= `\`${option}: '${value}'\``;
+        if (valid !== 'valid') continue;
         const summary = `${workload.name} holds only with \`${option}: '${value}'\`; declare that, or what the system does promise, in \`checkerOptions\`: ${verdict.summary}`;
         return { checker: verdict.checker, valid: 'unknown', summary };
       }
-      return verdict;
+      if (undecided === undefined) return verdict;
+      const summary = `${workload.name} may hold with ${undecided}, which could not be checked; declare what the system promises in \`checkerOptions\`: ${verdict.summary}`;
+      return { checker: verdict.checker, valid: 'unknown', summary };
     },
   };
 }
@@ -52,9 +57,13 @@ function listCandidates(
   options: readonly string[],
   history: History,
 ): (readonly [option: string, value: string])[] {
-  const hasFault = [...history.events()].some(isFaultEvent);
   return options.flatMap((option) => {
     const { values = [], needsFault = false } = weakerGuarantees[option] ?? {};
-    return needsFault && !hasFault ? [] : values.map((value) => [option, value] as const);
+    return needsFault && !hasFault(history) ? [] : values.map((value) => [option, value] as const);
   });
+}
+
+function hasFault(history: History): boolean {
+  for (const event of history.events()) if (isFaultEvent(event)) return true;
+  return false;
 }

@@ -95,8 +95,8 @@ function nameNodesIn(listener: ExecutionListener, plan: Plan): ExecutionListener
 }
 
 /**
- * Virtual time cannot wait for real I/O, so events and logs stay in memory until the run finishes
- * or fails. If the process dies, the seed reproduces the run, and a program leaves the end of its logs.
+ * Virtual time cannot wait for real I/O. The journal therefore writes events at its own pace, and logs stay
+ * in memory until the run finishes or fails. If the process dies, a program leaves the end of its logs.
  */
 async function executeInVirtualTime(
   test: Test,
@@ -106,12 +106,11 @@ async function executeInVirtualTime(
   const { time } = test.world;
   if (time === undefined) throw new Error('expected a world with virtual time');
   const logs = new Map<NodeId, string>();
-  const events: HistoryEvent[] = [];
-  /** When the run's clock read 0. Only the logs of programs need it. */
+  /** When the run's clock read 0, on that of the nodes' logs. */
   let originNs: number | undefined;
   const append = (event: HistoryEvent): void => {
-    if (getNodeKind(test.plan) === 'program') originNs ??= time.clock.nowNs() - event.timeNs;
-    events.push(event);
+    originNs ??= time.clock.nowNs() - event.timeNs;
+    journal.append(event);
   };
   const keepLog = (node: NodeId, log: string): Promise<void> => {
     logs.set(node, log);
@@ -125,11 +124,10 @@ async function executeInVirtualTime(
     const execution = await time.run(() => executeTest(test, { ...noSink, append }, own));
     // A run that fails to start has no events, and states its origin itself.
     if (typeof execution.facts.originNs === 'number') ({ originNs } = execution.facts);
-    return originNs === undefined
+    return originNs === undefined || getNodeKind(test.plan) !== 'program'
       ? execution
       : { ...execution, facts: { ...execution.facts, originNs } };
   } finally {
-    for (const event of events) journal.append(event);
     await journal.flush();
     for (const [node, log] of logs)
       await listener.onLog?.(node, originNs === undefined ? log : shiftLabels(log, originNs));

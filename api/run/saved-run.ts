@@ -110,7 +110,8 @@ function toFileName(system: string): string {
 
 /** Executes a run, saves it and writes its reports. Rejects if the harness fails. */
 export async function executeRun(request: RunRequest, listener: RunListener): Promise<ExecutedRun> {
-  const recorded = await recordRun(request, listener);
+  await using claims = new AsyncDisposableStack();
+  const recorded = await recordRun(request, listener, claims);
   request.onVerdict?.(recorded.run);
   const { valid, findings } = recorded.run.results;
   if (request.dropsValid === true && valid === 'valid' && findings === undefined) return recorded;
@@ -121,7 +122,7 @@ export async function executeRun(request: RunRequest, listener: RunListener): Pr
     totalMs: timeMs,
     message: 'writing the reports',
   });
-  return addReports(await completeCause(recorded, request, listener));
+  return await addReports(await completeCause(recorded, request, listener));
 }
 
 /** Adds to the cause with which the story begins the stack of its call, and an earlier experiment on the same run. */
@@ -165,10 +166,11 @@ function registerSecrets(plan: Plan, parts: Parts): void {
   }
 }
 
-/** Performs a run and saves its plan, history and results, without rendering reports. */
+/** Performs a run and saves its plan, history and results, without rendering reports. With `claims`, the caller goes on owning its directory. */
 export async function recordRun(
   request: RunRequest,
   listener: RunListener,
+  claims?: AsyncDisposableStack,
 ): Promise<ExecutedRun & { readonly run: Run & WithStatusSamples }> {
   const { rerun } = request;
   // A replayed plan has the hash of the program that first ran it.
@@ -178,7 +180,8 @@ export async function recordRun(
   const startedAt = new Date();
   const name = `${plan.workload}-${toFileName(plan.system)}`;
   const directory = await createRunDirectory(request.store, name, startedAt);
-  await using _claim = await claimDirectory(directory.path);
+  await using ownClaims = new AsyncDisposableStack();
+  (claims ?? ownClaims).use(await claimDirectory(directory.path));
   const { operations, ...rest } = plan;
   const startFacts = { ...describeStart(plan, parts), ...request.facts };
   // Each call also masks the secrets that have been learned since, from starting the nodes.

@@ -106,7 +106,7 @@ function rejectSide(
 
 /** Decides a comparison with gates. It passes only if the intervals rule out every regression. */
 function decideGates(comparison: Pick<Comparison, 'kind' | 'things' | 'rows' | 'gates'>): Outcome {
-  const { kind, rows, gates } = comparison;
+  const { rows, gates } = comparison;
   const describe = (some: readonly GateOutcome[], what: string): string =>
     `${plural(some.length, 'gate')} ${what}: ${some.map(({ text }) => text).join(', ')}`;
   const invalid = rejectSide(comparison, 'invalid');
@@ -123,6 +123,6 @@ function decideGates(comparison: Pick<Comparison, 'kind' | 'things' | 'rows' | '
   if (open.length === 0) return { exitCode: exitCodes.valid, reason: describe(gates, 'met') };
   const advice = open.some(({ isGeneratorLimited }) => isGeneratorLimited)
     ? `dtest itself was the bottleneck; ${adviseOnLimit(rows)}`
-    : formatRoundsNeeded(open, kind);
+    : formatRoundsNeeded(open, comparison);
   return { exitCode: exitCodes.unknown, reason: `${describe(open, 'inconclusive')}; ${advice}` };
 }

@@ -88,7 +88,9 @@ async function benchInWorld(
   const { subjects, rounds } = environment.request;
   const cells = listPlannedCells(environment.request);
   const baseline = await openBaseline(options, { subjects: subjects.length, rounds, cells });
+  await using claims = new AsyncDisposableStack();
   const { measured, directory } = await measureAll(options, environment, {
+    claims,
     signal,
     onProgress,
     onNote,
@@ -121,19 +123,21 @@ function applyPreset(given: Given<typeof benchOptions>): ResolvedBenchOptions {
 interface MeasureOptions extends ProgressOptions<BenchStep> {
   readonly signal: AbortSignal;
   readonly baseline: Baseline;
+  /** The directory stays in use until its report is written. */
+  readonly claims: AsyncDisposableStack;
 }
 
 async function measureAll(
   options: ResolvedBenchOptions,
   { request, world, where, worldFallback, threads }: BenchEnvironment,
-  { signal, onProgress, onNote, baseline }: MeasureOptions,
+  { signal, onProgress, onNote, baseline, claims }: MeasureOptions,
 ): Promise<{ readonly measured: Bench; readonly directory: RunDirectory }> {
   const started = new Date();
   const startedAt = started.toISOString();
   const name = `bench-${nameOf(request)}`;
   const directory = await createRunDirectory(options.store, name, started);
   const { path } = directory;
-  await using _claim = await claimDirectory(path);
+  claims.use(await claimDirectory(path));
   const estimate = estimateDuration(request, world);
   onNote?.(formatHeading(request, { where, estimate, directory: path }));
   const warnings = listWarnings(request);

@@ -58,12 +58,12 @@ describe('an exploration without a schema field', () => {
   );
 
   it('is listed by serve', async () => {
-    const entry = await readEntry(join(directory, path), 0);
+    const entry = await readEntry(join(directory, path));
     expect(entry).toMatchObject({
       kind: 'exploration',
       state: 'finished',
       valid: 'invalid',
-      reason: 'booked twice',
+      reason: '<b>books</b>: booked twice',
     });
   });
 

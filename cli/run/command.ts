@@ -2,10 +2,8 @@ import { Args } from '@oclif/core';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
-import { formatArguments } from '../../api/options/arguments.ts';
 import { type RunFlags, runOptions } from '../../api/plan/options.ts';
 import type { RunOptions } from '../../api/run/run.ts';
-import { tryOptions } from '../../api/try/options.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import type { CommonFlags } from '../shared/help.ts';
 import { runFlags } from './flags.ts';
@@ -105,9 +103,7 @@ export default class Run extends TestCommand {
         ).catch(project.blame),
     );
     const verified = verify && !interrupted ? [await verifyRun(run)] : [];
-    const { nodes, set } = options;
-    const common = formatArguments(tryOptions, { nodes, set });
-    const test = { system: system ?? run.plan.system, workload, flags: common };
+    const test = { system: system ?? run.plan.system, workload, options };
     const next = await chooseNextStep(run, test);
     return createRunOutcome(run, { verbose, notes: [...verified, ...problems], next });
   }

@@ -1,3 +1,6 @@
+import { formatArguments } from '../../api/options/arguments.ts';
+import { type TestFlags, testOptions } from '../../api/plan/options.ts';
+import { tryOptions } from '../../api/try/options.ts';
 import { findSystem } from '../../api/registry/find-system.ts';
 import { whyNotSimulatedByCommand } from '../../api/worlds/compatibility.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
@@ -11,8 +14,8 @@ import { getProgramName } from '../shared/program-name.ts';
 export interface GivenTest {
   readonly system: string;
   readonly workload: string | undefined;
-  /** Flags that `dtest try` and `dtest campaign` take too. */
-  readonly flags: readonly string[];
+  /** The options of the system and of its guarantee. */
+  readonly options: TestFlags;
 }
 
 /**
@@ -26,20 +29,28 @@ export async function chooseNextStep(run: Run, given: GivenTest): Promise<NextSt
     return { command, purpose: 'repeats the failure, or confirms a fix' };
   }
   const propose = (command: string, flags: readonly string[], purpose: string): NextStep => {
-    const words = [command, given.system, ...given.flags, ...flags].map(shellQuote).join(' ');
+    const words = [command, given.system, ...flags].map(shellQuote).join(' ');
     return { command: `${getProgramName()} ${words}`, purpose };
   };
-  const again = { command: run.command, purpose: 'repeats this run' };
+  const { nodes, set } = given.options;
+  const again = { command: run.command, purpose: 'this run, to repeat or to change' };
   const baseline = results.verdict.parts?.find(({ checker }) => checker === 'baseline');
   if (plan.systemFile !== undefined && baseline?.valid === 'unknown')
-    return propose('try', [], 'shows each request and its response');
+    return propose(
+      'try',
+      formatArguments(tryOptions, { nodes, set }),
+      'shows each request and its response',
+    );
   if (results.exitCode !== exitCodes.valid) return again;
-  const workload = given.workload === undefined ? [] : ['--workloads', given.workload];
+  const flags = [
+    ...formatArguments(testOptions, { ...given.options, system: undefined, world: undefined }),
+    ...(given.workload === undefined ? [] : ['--workloads', given.workload]),
+  ];
   // The file may have been moved during the run, which must not cost the verdict.
   const system = await findSystem(given.system).catch(() => null);
   if (system === null || plan.world === 'existing') return again;
   if ((await whyNotSimulatedByCommand(system)) === null)
-    return propose('campaign', [...workload, '--time-limit', '10m'], 'many runs, in the simulator');
+    return propose('campaign', [...flags, '--time-limit', '10m'], 'many runs, in the simulator');
   if (plan.world !== 'local' && plan.world !== 'docker') return again;
-  return propose('campaign', [...workload, '--world', plan.world, '--seeds', '1..10'], 'more runs');
+  return propose('campaign', [...flags, '--world', plan.world, '--seeds', '1..10'], 'more runs');
 }

@@ -233,6 +233,8 @@ interface LoadStats {
 
 /** The metrics of a run's whole main phase. Times are in milliseconds. */
 export interface RunStats extends LoadStats {
+  /** How long clients sent requests. `durationMs` adds the wait for the last of them. Absent if not recorded. */
+  readonly loadMs?: number;
   /** The number of messages between nodes, if the world can count them. */
   readonly messages?: number;
   /** The number of requests that each node served, if requests are balanced and counted. */

@@ -108,7 +108,7 @@ export function findLimit(rounds: readonly BenchRound[]): string | null {
 /** Returns the mean of the round trips that a cell achieved, or 0 if it added no delay. */
 export function getRoundTripMs({ rounds }: MeasuredCell): number {
   const links = rounds.flatMap(({ network }) => network?.roundTrips ?? []);
-  return summarizeRounds(links, ({ measuredMs }) => measuredMs)?.mean ?? 0;
+  return links.reduce((sum, { measuredMs }) => sum + measuredMs, 0) / Math.max(1, links.length);
 }
 
 /** Chooses the group that a report starts with: the first one at the longest distance. */

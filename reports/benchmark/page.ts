@@ -83,13 +83,21 @@ function resultSection(
   const openTone = first?.outcome === 'inconclusive' ? 'unknown' : 'open';
   const tone = valid === 'valid' && isOpen ? openTone : valid;
   const problems = listProblems(bench).slice(0, 20);
-  const notes = [...others.map(({ sentence }) => sentence), ...listNotes(bench).flat()];
+  const wrong = bench.rounds.filter(({ verdict }) => verdict.valid === 'invalid').length;
+  const failure =
+    wrong === 0
+      ? undefined
+      : `✗ Invalid: ${count(wrong)} of ${plural(bench.rounds.length, 'round')} failed the check, so these figures do not count`;
+  const notes = [
+    ...(failure === undefined ? others : headlines).map(({ sentence }) => sentence),
+    ...listNotes(bench).flat(),
+  ];
   const passed = markup`<p>${renderMark(markVerdict('valid'))}: every round passed the check.</p>`;
   return markup`<section id="verdict" class="verdict ${tone}">
 <p class="about small">${renderValue(bench.name, 200)}: ${shorten(describeSharedParameters(bench.cells), 200)};
 ${plural(bench.cells.length, 'cell')}, ${plural(bench.rounds.length, 'round')},
 started ${formatStartTime(bench.startedAt)} UTC</p>
-<h1><span class="word value">${shorten(first?.sentence ?? 'Nothing was measured', 600)}</span></h1>
+<h1><span class="word value">${shorten(failure ?? first?.sentence ?? 'Nothing was measured', 600)}</span></h1>
 ${problems.map((each) => markup`<p class="reason">${renderValue(each, 800)}</p>`)}
 ${lead && renderChartGrid({ ...lead, name: '' }, true)}
 ${comparison !== null && renderRanking(comparison)}
@@ -142,7 +150,7 @@ function cellSection(measured: readonly MeasuredCell[]): Markup {
   const table = buildBenchTable(measured.slice(0, maxCells));
   return renderSection('cells', 'Metrics', [
     renderNote(
-      'Means over the rounds, with their range. p99.9, max and errors cover all rounds combined.',
+      'Geometric means over the rounds, with their range. p99.9, max and errors cover all rounds combined.',
       'Server CPU is the CPU time of all nodes per successful operation.',
       '△ marks cells that dtest itself limited.',
     ),

@@ -3,6 +3,7 @@
  * few rounds would be many times as wide. Comparisons have intervals, in which drift cancels out.
  */
 export interface Summary {
+  /** See `averageRounds`. */
   readonly mean: number;
   readonly min: number;
   readonly max: number;
@@ -19,6 +20,17 @@ export function summarizeRounds<Round>(
 ): Summary | null {
   const values = rounds.flatMap((round) => pick(round) ?? []);
   if (values.length === 0) return null;
-  const mean = values.reduce((sum, each) => sum + each, 0) / values.length;
-  return { mean, min: Math.min(...values), max: Math.max(...values) };
+  return { mean: averageRounds(values), min: Math.min(...values), max: Math.max(...values) };
+}
+
+/**
+ * Returns the geometric mean, as comparisons do, so that the ratio of two figures is the one in the
+ * headline. If a value is zero, neither has logarithms, and both use the arithmetic mean.
+ */
+export function averageRounds(values: readonly number[]): number {
+  const sum = (all: readonly number[]): number => all.reduce((total, each) => total + each, 0);
+  const [first = Number.NaN] = values;
+  if (values.some((each) => each <= 0)) return sum(values) / values.length;
+  // Relative to the first value, equal ones give exactly that value.
+  return first * Math.exp(sum(values.map((each) => Math.log(each / first))) / values.length);
 }

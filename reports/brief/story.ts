@@ -16,10 +16,13 @@ const maxQuoteLength = 100;
 
 /** Creates the block of steps. `headline` is what the reader has already been told. */
 export function createStepBlock({ steps }: Explanation, headline: string): Block {
-  const shortened = steps.map((step) => shortenStep(step, headline));
-  const ranked = shortened.toSorted((one, other) => one.rank - other.rank);
-  const forms = ranked.map((_, hidden): Lines => {
-    const kept = ranked.slice(0, ranked.length - hidden);
+  // The messages between nodes need more room than a terminal has.
+  const told = steps.filter(({ kind, isBlamed }) => kind !== 'trace' || isBlamed === true);
+  const shortened = told.map((step) => shortenStep(step, headline));
+  const ranked = rankSteps(shortened);
+  const forms = ranked.map((_, cut): Lines => {
+    const kept = ranked.slice(0, ranked.length - cut);
+    const hidden = steps.length - kept.length;
     const shown = shortened.filter((step) => kept.includes(step));
     const rest = hidden === 0 ? [] : [`      The report has ${plural(hidden, 'more step')}.`];
     return [...formatSteps(shown, screenWidth), ...rest];
@@ -28,9 +31,18 @@ export function createStepBlock({ steps }: Explanation, headline: string): Block
   return { forms: fitting.length > 0 ? fitting : forms.slice(-1), weight: weights.evidence };
 }
 
+/** The operations that the headline names come first, and would leave no room for the fault behind them. */
+function rankSteps(steps: readonly ExplainedStep[]): ExplainedStep[] {
+  const ranked = steps.toSorted((one, other) => one.rank - other.rank);
+  const fault =
+    ranked.find(({ isNeeded }) => isNeeded) ?? ranked.find(({ kind }) => kind === 'fault');
+  if (fault === undefined || ranked.indexOf(fault) < 2) return ranked;
+  return ranked.filter((step) => step !== fault).toSpliced(2, 0, fault);
+}
+
 /** Only the step that exposed the violation keeps its request, its response and its log. */
 function shortenStep(whole: ExplainedStep, headline: string): ExplainedStep {
-  const { raw, log = [], details: _, ...step } = whole;
+  const { raw, log = [], details = [], ...step } = whole;
   const isCrash = step.kind === 'log' && step.isBlamed === true;
   const text =
     isCrash && omitRepeats(step.text, headline).startsWith('…')
@@ -48,7 +60,9 @@ function shortenStep(whole: ExplainedStep, headline: string): ExplainedStep {
     text,
     // A crash ends with the stack of its thread, and the beginning of that names the user's code.
     log: selectLogLines(lines, limit),
-    ...(step.isBlamed === true && exchange && { raw: exchange }),
+    // Other details are about how an operation was handled, but these are what the step has to say.
+    ...(step.kind === 'observation' && { details: details.slice(0, 2).map(quote) }),
+    ...(step.rank === 0 && exchange && { raw: exchange }),
   };
 }
 

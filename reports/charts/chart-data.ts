@@ -83,8 +83,8 @@ function gather(run: ReportInput): ChartData {
     ...(cut > 0 ? [`first ${count(seen.length)} of ${count(seen.total)} operations`] : []),
   ];
   const bands = buildFaultBands(seen.faults, seen.lastNs);
-  const { durationMs } = run.results.stats;
-  const counted = countedIn(seen, durationMs * 1e6);
+  const { durationMs, loadMs = durationMs } = run.results.stats;
+  const counted = countedIn(seen, loadMs * 1e6);
   const endS = seen.lastNs > 0 ? seen.lastNs / 1e9 : 0.001;
   const idlePeriods = findIdlePeriods(seen, bands, endS);
   const labels = ['recovery and final reads', 'final reads'];
@@ -102,7 +102,7 @@ function gather(run: ReportInput): ChartData {
     counted,
     isOpenLoop: seen.dueNs.some((dueNs, at) => dueNs !== seen.callNs[at]),
     timeoutMs: plan?.timeoutMs ?? 0,
-    loadEndS: counted === seen.length ? endS : durationMs / 1000,
+    loadEndS: counted === seen.length ? endS : loadMs / 1000,
     endS,
     idlePeriods,
     drawnS: toAxisPosition(endS, idlePeriods),

@@ -58,7 +58,7 @@ export function describeRowCell({ cellLabel, isGeneratorLimited }: ComparedMetri
 }
 
 /** Lists the numeric columns of a comparison's table. Sides with short names head their columns. */
-export function listNumberColumns({ things }: Comparison): readonly Column<ComparedMetric>[] {
+export function listNumberColumns({ things, kind }: Comparison): readonly Column<ComparedMetric>[] {
   const names = things.map(({ label }) => (label.length > 16 ? undefined : shorten(label, 16)));
   const [baseline = 'baseline', candidate = 'candidate'] = names.slice(0, names.length > 2 ? 1 : 2);
   return [
@@ -66,7 +66,7 @@ export function listNumberColumns({ things }: Comparison): readonly Column<Compa
     { title: candidate, kind: 'number', cell: (row) => formatMetric(row, 'candidate') },
     { title: 'change', kind: 'number', cell: ({ change }) => formatEstimate(change) },
     { title: 'interval', kind: 'number', cell: ({ change }) => formatInterval(change) },
-    { title: 'rounds', kind: 'number', cell: formatRounds },
+    { title: kind === 'runs' ? 'samples' : 'rounds', kind: 'number', cell: formatRounds },
   ];
 }
 
@@ -104,16 +104,19 @@ export function formatRoundsNeeded(
     ComparedMetric,
     'roundsNeeded' | 'isBaselineLowerBound' | 'isCandidateLowerBound'
   >[],
-  kind: Comparison['kind'],
+  { kind, things }: Pick<Comparison, 'kind' | 'things'>,
 ): string {
   if (open.some((each) => each.isBaselineLowerBound ?? each.isCandidateLowerBound)) {
     return 'the latency falls among the timeouts, so raise --timeout';
   }
   const needed = open.map(({ roundsNeeded }) => roundsNeeded);
-  if (needed.includes(undefined)) return 'at least 3 rounds of each are needed';
-  if (kind === 'runs') return 'dtest bench, or more runs joined by commas, can settle it';
+  if (kind === 'runs')
+    return 'longer runs, more runs joined by commas, or dtest bench can settle it';
+  if (needed.includes(undefined)) return 'at least 3 rounds of each must measure it';
   if (needed.includes(null)) {
-    return 'more rounds are unlikely to settle it: use a quieter machine or a wider margin, and keep both systems in one benchmark';
+    const isOneBenchmark = new Set(things.flatMap(({ paths }) => paths)).size === 1;
+    const advice = isOneBenchmark ? '' : ', and keep both systems in one benchmark';
+    return `more rounds are unlikely to settle it: use a quieter machine or a wider margin${advice}`;
   }
   return `about ${Math.max(...needed.map((each) => each ?? 0))} rounds would settle it`;
 }
@@ -139,7 +142,7 @@ export function markMetric(row: ComparedMetric): Mark {
     return { text: `▲ better${errors}`, tone: errors === '' ? 'good' : 'unsure' };
   if (verdict === 'worse') return { text: `▼ worse${errors}`, tone: 'bad' };
   if (outcome === 'equivalent') return { text: '= equivalent', tone: 'none' };
-  return { text: verdict === 'untold' ? '? too few rounds' : '? inconclusive', tone: 'unsure' };
+  return { text: verdict === 'untold' ? '? too little data' : '? inconclusive', tone: 'unsure' };
 }
 
 /** Labels the outcome of a gate. */

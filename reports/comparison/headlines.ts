@@ -51,7 +51,7 @@ function summarizeOverall(
   const name = (row: ComparedMetric): string =>
     `${shorten(row.thing, 60)} (${formatTimes(row.change?.estimate ?? null)}${describeErrors(row)})`;
   if (rows.every(({ outcome }) => outcome === 'inconclusive')) {
-    const sentence = `inconclusive: ${joinWithAnd(rows.map(name))} against ${baseline} in ${scope}; ${formatRoundsNeeded(rows, kind)}`;
+    const sentence = `inconclusive: ${joinWithAnd(rows.map(name))} against ${baseline} in ${scope}; ${formatRoundsNeeded(rows, { kind, things })}`;
     return { outcome: 'inconclusive', sentence };
   }
   const isSpeed = unit === '/s' || unit === 'ms';
@@ -94,7 +94,7 @@ function summarizeCells(rows: readonly ComparedMetric[], comparison: Compared): 
     const margin = rows[0]?.change?.kind === 'percent' ? `${comparison.marginPercent} %` : '1';
     return { outcome: 'equivalent', sentence: `equivalent: ${pair}, within ${margin}${note}` };
   }
-  const advice = formatRoundsNeeded(open, comparison.kind);
+  const advice = formatRoundsNeeded(open, comparison);
   return { outcome: 'inconclusive', sentence: `inconclusive: ${pair}; ${advice}${note}` };
 }
 

@@ -66,7 +66,7 @@ function gateSection(comparison: Comparison): Markup | null {
       'A gate is missed if the regression exceeds its limit and is statistically significant.',
       'It is met if the intervals rule out such a regression, and inconclusive otherwise.',
     ),
-    renderHtmlTable(buildGateTable(comparison, 20), { layout: ['narrow'] }),
+    renderHtmlTable(buildGateTable(comparison, 20), { layout: ['narrow', 'stacked'] }),
   ]);
 }
 

@@ -31,16 +31,21 @@ export function buildChangeTable(comparison: Comparison): Table<ComparedMetric> 
 }
 
 /** Builds the table of each candidate's ratio over all cells, the best first. */
-export function buildRankingTable({ overall = [], things }: Comparison): Table<ComparedMetric> {
+export function buildRankingTable({
+  overall = [],
+  things,
+  kind,
+}: Comparison): Table<ComparedMetric> {
   const score = ({ change, better }: ComparedMetric): number =>
     (change?.estimate ?? 0) * (better === 'higher' ? 1 : -1);
   const baseline = shorten(things[0]?.label ?? '', 40);
   const ratio = `${overall[0]?.figure ?? ''} (95 % interval)`;
   return {
-    rows: overall.toSorted((one, other) => score(other) - score(one)),
+    // The periods of a run are not like the cells of a benchmark, and the headline has no mean of them.
+    rows: (kind === 'runs' ? [] : overall).toSorted((one, other) => score(other) - score(one)),
     columns: [
       { title: `against ${baseline}`, kind: 'header', cell: ({ thing }) => thing },
-      { title: ratio, kind: 'label', cell: formatRatio },
+      { title: ratio, kind: 'text', cell: formatRatio },
       outcomeColumn,
     ],
   };
@@ -49,7 +54,7 @@ export function buildRankingTable({ overall = [], things }: Comparison): Table<C
 /** Renders the ranking, if there is one. */
 export function renderRanking(comparison: Comparison): Markup | false {
   const table = buildRankingTable(comparison);
-  return table.rows.length > 0 && renderHtmlTable(table, { layout: ['narrow'] });
+  return table.rows.length > 0 && renderHtmlTable(table, { layout: ['narrow', 'stacked'] });
 }
 
 /** Builds the table of gates, with up to `maxReasons` reasons for each. */

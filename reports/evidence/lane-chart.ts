@@ -1,14 +1,7 @@
 import { formatInstant } from '../../core/time/format-instant.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip, shorten } from '../../core/visible-text.ts';
-import {
-  type Bar,
-  type LaneItem,
-  barHeight,
-  labelSpace,
-  layOut,
-  maxLabelLength,
-} from './layout.ts';
+import { type Bar, type LaneItem, barHeight, labelSpace, layOut } from './layout.ts';
 
 /**
  * Draws items as an SVG lane chart that scrolls sideways, above a box for the details of one of them.
@@ -50,7 +43,7 @@ function drawBar({ item, x, y, width }: Bar): Markup {
   const order = number !== null && markup` tabindex="0" data-order="${number}"`;
   return markup`<g class="item ${style}" role="img" aria-label="${clip(description, 1000)}"${order}>
 <path class="bar" d="${outline}"/>${badge}
-<text class="what" x="${x + 28}" y="${y + 16}">${shorten(label, maxLabelLength)}</text>
-<text class="state" x="${x + 28}" y="${y + 31}">${shorten(caption, maxLabelLength)}</text></g>
+<text class="what" x="${x + 28}" y="${y + 16}">${label}</text>
+<text class="state" x="${x + 28}" y="${y + 31}">${caption}</text></g>
 `;
 }

@@ -39,13 +39,32 @@ export interface Bar {
 export const barHeight = 38;
 /** Width of the lanes' labels. */
 export const labelSpace = 92;
-export const maxLabelLength = 22;
+/** Labels have the first of these lengths with which the picture still fits a laptop's screen. */
+const labelLengths = [64, 48, 36, 28];
+const minLabelLength = 22;
+const maxFittingWidth = 1150;
 const rowHeight = 44;
 const topSpace = 26;
 const characterWidth = 7.3;
 
 /** Lays out items in lanes, in the order in which the lanes first occur. Overlapping items get separate rows. */
 export function layOut(items: readonly LaneItem[]): LaneChartLayout {
+  const layOutWith = (length: number): LaneChartLayout =>
+    layOutLanes(
+      items.map((item) => ({
+        ...item,
+        label: shorten(item.label, length),
+        caption: shorten(item.caption, length),
+      })),
+    );
+  for (const length of labelLengths) {
+    const layout = layOutWith(length);
+    if (layout.width <= maxFittingWidth) return layout;
+  }
+  return layOutWith(minLabelLength);
+}
+
+function layOutLanes(items: readonly LaneItem[]): LaneChartLayout {
   const { xOf, end } = layOutColumns(items);
   const lanes: LaneChartLayout['lanes'][number][] = [];
   const bars: Bar[] = [];
@@ -106,9 +125,7 @@ function layOutColumns(items: readonly LaneItem[]): { xOf: Map<number, number>; 
 
 /** The width that an item's text needs. */
 function measure({ label, caption }: LaneItem): number {
-  const [first = 0, second = 0] = [label, caption].map((text) =>
-    countColumns(shorten(text, maxLabelLength)),
-  );
+  const [first = 0, second = 0] = [label, caption].map(countColumns);
   return Math.ceil(Math.max(first, second * 0.87) * characterWidth) + 38;
 }
 

@@ -7,6 +7,7 @@ import { renderLead } from '../explanation/section.ts';
 import { formatStartTime } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../../core/visible-text.ts';
+import { createNodeNamer } from '../node-names.ts';
 import { explainMetricRows } from '../outcomes.ts';
 import { type OverviewRow, listOverview } from '../overview.ts';
 import type { ReportInput } from '../records.ts';
@@ -43,8 +44,12 @@ const blockLimit = 20_000;
 export function verdictSection(run: Run): Markup {
   const about = `, started ${formatStartTime(run.startedAt)} UTC`;
   const caveats = listCaveats(run).map((caveat) => markup`<p>${caveat}</p>`);
-  const rest = run.results.valid === 'invalid' ? renderLead(run) : renderOverview(run);
-  return renderCard({ ...run, about }, markup`${bugNote(run)}${caveats}${rest}`);
+  const command = formatReplayCommand(run) ?? run.command;
+  const rest =
+    run.results.valid === 'invalid'
+      ? markup`${renderLead(run)}${renderLabeledCommand('Repeat it, or confirm a fix', command, 'replay-command')}`
+      : renderOverview(run);
+  return renderCard({ ...run, about }, markup`${bugNote(run)}${caveats}${rest}${renderLinks(run)}`);
 }
 
 /** Renders what a failed run has tested, and its commands. Returns null for any other run. */
@@ -54,14 +59,35 @@ export function overviewSection(run: Run): Markup | null {
 }
 
 function renderOverview(run: Run): Markup {
-  const replayCommand = formatReplayCommand(run);
   const warnings = listWarnings(run).map(
     ({ label, summary, log }) =>
       markup`<p>${renderMark({ text: label, tone: label === 'Violation' ? 'bad' : 'unsure' })} ${renderValue(summary, 2000)}</p>
 ${log.length > 0 && renderCodeBlock(log.join('\n'), blockLimit)}`,
   );
   return markup`${renderRows(listOverview(run))}${warnings}${renderPeriods(run)}
-${replayCommand !== null && renderCommand(replayCommand, 'replay-command')}${renderCommand(run.command)}`;
+${renderLabeledCommand('The command of this run', run.command, 'command')}`;
+}
+
+function renderLabeledCommand(label: string, command: string, id: string): Markup {
+  return markup`<p class="label small faint">${label}:</p>${renderCommand(command, id)}`;
+}
+
+const maxLinkedNodes = 9;
+
+/** Links to the files beside the report, and to the campaign that has saved the run. */
+function renderLinks({ plan, facts: { campaign } }: Run): Markup | null {
+  // The nodes of an existing cluster keep their logs to themselves.
+  const count = plan.world === 'existing' ? 0 : Math.min(plan.nodes, maxLinkedNodes);
+  const nameNode = createNodeNamer(plan);
+  const logs = Array.from({ length: count }, (_, at) => `n${at + 1}`).map(
+    (node) => markup` <a href="nodes/${node}/node.log">${nameNode(node)}</a>`,
+  );
+  const started = typeof campaign === 'string' ? campaign.split(/[\\/]/u).at(-1) : undefined;
+  const parent =
+    started !== undefined &&
+    markup` <a href="../../campaign/${encodeURIComponent(started.toWellFormed())}/summary.html">The campaign that found it</a>`;
+  if (logs.length === 0 && !parent) return null;
+  return markup`<p class="label small">${logs.length > 0 && ['Logs:', logs, parent && ' ·']}${parent}</p>`;
 }
 
 function renderRows(rows: readonly OverviewRow[]): Markup {

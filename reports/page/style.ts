@@ -61,6 +61,7 @@ pre { background: var(--raised); border: 1px solid var(--line); border-radius: 8
 .lead pre { margin: 0.3rem 0 0; }
 .verdict:has(+ #explanation) { margin: 1rem 0 0; padding-block: 0.9rem; } .verdict:has(+ #explanation) .reason { max-width: none; }
 .verdict:has(+ #explanation) h1 { font-size: 1.5rem; } #explanation { margin-top: 1rem; }
+.label { margin: 0.5rem 0 0; max-width: none; } .label + .command { margin-top: 0.15rem; }
 .verdict .about { max-width: none; margin: 0 0 0.4rem; color: var(--faint); }
 .valid .word { color: var(--good); } .invalid .word { color: var(--bad); } .unknown .word { color: var(--unsure); }
 .command { display: flex; gap: 0.6rem; align-items: start; margin-top: 1rem; }

@@ -165,6 +165,7 @@ function computeStats(
     ...computeRunStats(history, askedNs, unissued, timeoutMs),
     // A replay takes the end of the main phase from this.
     durationMs: mainEndNs / 1e6,
+    loadMs: askedNs / 1e6,
     ...(holds && {
       periods: computePeriods(
         { ...execution, history, mainEndNs: askedNs, holds, progressNs, timeoutMs },

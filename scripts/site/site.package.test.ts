@@ -77,7 +77,20 @@ describe.skipIf(chromium === undefined)('the site', () => {
     expect(await watched.page.locator('.diagram svg').first().textContent()).toContain('checkers');
   });
 
+  it('copies only the command of a session', async () => {
+    await using watched = await watchedPage(browser);
+    const { page } = watched;
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await page.goto(`${address}/manual/tutorials/test-a-service.html`, {
+      waitUntil: 'networkidle',
+    });
+    await page.locator('.language-console > button.copy').first().click({ force: true });
+    await page.locator('button.copied').waitFor({ state: 'attached' });
+    expect(await page.evaluate('navigator.clipboard.readText()')).toMatch(/^dtest init.*$/u);
+  });
+
   it.each([
+    ['continuous integration', '/manual/guides/ci.html'],
     ['fsync', '/manual/reference/simulated-machine.html'],
     ['known bug', '/manual/guides/bugs.html'],
     ['exit code', '/manual/reference/configuration.html'],

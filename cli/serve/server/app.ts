@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { lstat, readdir, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Context, Hono } from 'hono';
@@ -17,7 +18,7 @@ import { shorten } from '../../../core/visible-text.ts';
 import { moduleText } from '../../../reports/package-files.ts';
 import { joinModules } from '../../../reports/page/join-modules.ts';
 import { repairLatest } from '../../../results/latest.ts';
-import { detectKind, latestMarkers } from '../../../results/kinds.ts';
+import { detectKind, latestMarkers, resultKinds } from '../../../results/kinds.ts';
 import { parseFilter, filterEntries, paginate } from './filter.ts';
 import { type Token, isAllowedHost, isSameOrigin } from './guard.ts';
 import { commonHeaders, pagePolicy, reportPolicy } from './headers.ts';
@@ -29,7 +30,7 @@ import { type EntryPage, renderEntryPage } from './pages/entry-page.ts';
 import { renderListPage } from './pages/list-page.ts';
 import { serveStyle } from './pages/style.ts';
 import { renderTrendsPage } from './pages/trends-page.ts';
-import { formatEntryId, parseEntryId } from './paths.ts';
+import { type EntryId, formatEntryId, formatEntryUrl, parseEntryId } from './paths.ts';
 import { sendEntryNotFound, sendMessage, findRequested } from './reply.ts';
 import { sendFile, sendZip } from './send.ts';
 import { type StoreIndex, createStoreIndex } from './store-index.ts';
@@ -67,13 +68,16 @@ export function createApp(options: AppOptions): Hono {
   hono.get('/compare/report', (context) => showComparison(context, index, options));
   hono.get('/run/:name/:timestamp', (context) => showEntry(context, index, options));
   hono.get('/run/:name/:timestamp/file/*', (context) => sendFile(context, options.store));
-  hono.get('/run/:name/:timestamp/zip', (context) => sendZip(context, options.store));
+  hono.get('/run/:name/:timestamp/zip', (context) => sendZip(context, options.store, index));
   hono.get('/run/:name/:timestamp/live', createLiveHandler(options));
-  // A campaign's report links to its saved runs by relative path.
-  hono.get('/run/campaign/:name/:timestamp/:file{(report\\.html|crash\\.txt)}', (context) => {
-    const { name, timestamp, file } = context.req.param();
-    return context.redirect(`/run/${name}/${timestamp}/file/${file}`);
-  });
+  // The reports of a campaign and of its saved runs link to each other by relative paths.
+  hono.get(
+    '/run/:from/:name/:timestamp/:file{(report\\.html|summary\\.html|crash\\.txt)}',
+    (context) => {
+      const { name, timestamp, file } = context.req.param();
+      return context.redirect(formatEntryUrl({ name, timestamp }, `file/${file}`));
+    },
+  );
   hono.post('/run/:name/:timestamp/delete', bodyLimit({ maxSize: 4096 }), (context) =>
     deleteEntry(context, index, options),
   );
@@ -193,7 +197,6 @@ async function listFiles(directory: string): Promise<EntryPage['files']> {
     );
     for (const child of children) {
       const path = relativeDir === '' ? child.name : `${relativeDir}/${child.name}`;
-      if (found.length >= 500) return;
       if (child.isDirectory() && depth < 2) await walk(path, depth + 1);
       if (!child.isFile()) continue;
       const kind = await lstat(join(directory, path)).catch(() => null);
@@ -227,12 +230,19 @@ function createLiveHandler({ store, signal }: AppOptions): (context: Context) =>
         for await (const state of watch(found.directory, either)) {
           await stream.writeSSE({ event: 'state', data: JSON.stringify(state) });
         }
-        await stream.writeSSE({ event: 'end', data: '' });
+        // If the server is stopping, the page must not take that for the end of the work.
+        if (!either.aborted) await stream.writeSSE({ event: 'end', data: chooseNextPage(found) });
       } finally {
         open--;
       }
     });
   };
+}
+
+/** Returns the address of the report of a result that has ended, or of its page if it has none. */
+function chooseNextPage(found: EntryId & { readonly directory: string }): string {
+  const { report } = resultKinds[detectKind(found.directory) ?? 'run'];
+  return formatEntryUrl(found, existsSync(join(found.directory, report)) ? `file/${report}` : '');
 }
 
 async function deleteEntry(

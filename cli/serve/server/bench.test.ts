@@ -35,7 +35,7 @@ describe('a benchmark', () => {
     for await (text of follow(id)) {
       if (text.includes('"done":2') && !text.includes('"done":0')) {
         store.file(`${id}/progress.json`, '{"done": "many", "cell": 5}');
-      } else store.remove(`${id}/progress.json`);
+      } else for (const file of ['progress.json', '.owner']) store.remove(`${id}/${file}`);
     }
     expect(text).toContain('"cell":"raft n3 c16"');
     expect(text).toContain('"state":"finished"');

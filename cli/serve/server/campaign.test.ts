@@ -13,7 +13,7 @@ const underWay = {
 };
 
 function inFlight(id: string, progress: unknown = underWay): string {
-  store.file(`${id}/campaign.json`, { seeds: '1..1000', command: 'dtest' });
+  store.file(`${id}/campaign.json`, { seeds: '1..1000', command: 'dtest', combinations: [] });
   store.file(`${id}/progress.json`, progress);
   store.setOwner(id, 'running');
   return id;

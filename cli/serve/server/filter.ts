@@ -24,7 +24,7 @@ export interface Page {
 
 /** Parses a query string. Invalid values are ignored. */
 export function parseFilter(query: Readonly<Record<string, string | undefined>>): Filter {
-  const text = (name: string): string => (query[name] ?? '').trim().slice(0, 200);
+  const text = (name: string): string => (query[name] ?? '').trim();
   const date = (name: string): string =>
     /^\d{4}-\d{2}-\d{2}$/u.test(text(name)) ? text(name) : '';
   const page = Number(query.page ?? 1);
@@ -42,12 +42,14 @@ export function parseFilter(query: Readonly<Record<string, string | undefined>>)
 export function filterEntries(entries: readonly Entry[], filter: Filter): readonly Entry[] {
   const { kind, system, workload, verdict, from, to } = filter;
   const same = (wanted: string, is: string): boolean => wanted === '' || wanted === is;
+  const has = (wanted: string, all: readonly string[]): boolean =>
+    wanted === '' || all.includes(wanted);
   return entries.filter((entry) => {
     const day = entry.startedAt.slice(0, 10);
     return (
       same(kind, entry.kind) &&
-      same(system, entry.system) &&
-      same(workload, entry.workload) &&
+      has(system, entry.systems) &&
+      has(workload, entry.workloads) &&
       same(verdict, entry.valid ?? entry.state) &&
       (from === '' || day >= from) &&
       (to === '' || day <= to)
@@ -66,10 +68,7 @@ export function paginate(entries: readonly Entry[], wanted: number): Page {
 /** Lists the distinct values of a field, sorted. */
 export function listFilterValues(
   entries: readonly Entry[],
-  field: 'system' | 'workload',
+  field: 'systems' | 'workloads',
 ): readonly string[] {
-  return [...new Set(entries.map((entry) => entry[field]))]
-    .filter((each) => each !== '')
-    .sort()
-    .slice(0, 200);
+  return [...new Set(entries.flatMap((entry) => entry[field]))].sort();
 }

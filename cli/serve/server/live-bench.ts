@@ -1,13 +1,12 @@
-import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Bench } from '../../../core/run/bench.ts';
 import { isObject } from '../../../core/json.ts';
 import type { Validity } from '../../../core/verdict/verdict.ts';
-import { benchFile, readJson } from '../../../results/run-directory.ts';
+import { readJson } from '../../../results/run-directory.ts';
 import { type CellTable, buildCellTable } from './bench-metrics.ts';
 import type { BenchProgressFile } from '../../../results/bench-progress.ts';
 import { progressFile } from '../../../results/progress-file.ts';
-import { type Entry, type EntrySummary, getBenchState, describeBench } from './entry.ts';
+import { type EntrySummary, describeBench } from './describe-result.ts';
+import { type Entry, readEntry } from './entry.ts';
 import { waitForNextPoll } from './live.ts';
 import { readBench } from '../../../benchmark/run/read-bench.ts';
 
@@ -37,14 +36,15 @@ export async function* watchBench(
   directory: string,
   signal: AbortSignal,
 ): AsyncGenerator<LiveBench> {
-  const metrics = createSummaryReader(directory);
   let last: Progress = noProgress;
   while (!signal.aborted) {
-    const state = await getBenchState(directory, Date.now());
+    const { state } = (await readEntry(directory)) ?? {};
     // Keep the last progress while the file is being rewritten or after it is removed.
     last = (await readProgress(directory)) ?? last;
-    const parsed = await metrics();
-    if (parsed === null) return;
+    const parsed = await readBench(directory)
+      .then(describeBench)
+      .catch(() => null);
+    if (parsed === null || state === undefined) return;
     yield { ...last, state, metrics: buildCellTable(parsed), verdict: verdictOf(state, parsed) };
     if (state !== 'running') return;
     await waitForNextPoll(signal);
@@ -52,7 +52,9 @@ export async function* watchBench(
 }
 
 function verdictOf(state: Entry['state'], { valid, reason }: EntrySummary): LiveBench['verdict'] {
-  if (state !== 'running' || valid === null) return { valid: valid ?? 'unknown', summary: reason };
+  if (state === 'finished' || valid === null) return { valid: valid ?? 'unknown', summary: reason };
+  if (state !== 'running' && valid === 'valid')
+    return { valid: 'unknown', summary: `it ended early: ${reason}` };
   const soFar = {
     valid: 'no violation so far',
     invalid: 'violation found',
@@ -83,26 +85,5 @@ async function readProgress(directory: string): Promise<Progress | null> {
     ok: number('ok'),
     errors: number('errors'),
     leftMs: number('leftMs'),
-  };
-}
-
-/**
- * Returns a reader that parses `bench.json` only when it has changed, because it is polled every
- * second.
- */
-function createSummaryReader(directory: string): () => Promise<EntrySummary | null> {
-  const path = join(directory, benchFile);
-  let stamp = '';
-  let parsed: EntrySummary | null = null;
-  return async () => {
-    const found = await stat(path).catch(() => null);
-    if (found === null) return null;
-    const now = `${found.mtimeMs}/${found.size}`;
-    if (now !== stamp) {
-      const bench = await readBench(directory).catch(() => ({}));
-      parsed = describeBench(bench as Bench);
-      stamp = now;
-    }
-    return parsed;
   };
 }

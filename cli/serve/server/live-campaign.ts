@@ -25,7 +25,7 @@ export async function* watchCampaign(
 ): AsyncGenerator<LiveCampaign> {
   let last: CampaignProgressFile = noProgress;
   while (!signal.aborted) {
-    const entry = await readEntry(directory, Date.now());
+    const entry = await readEntry(directory);
     if (entry === null) return;
     // Keep the last progress after the file is removed.
     const found = await readJson(join(directory, progressFile)).catch(() => null);
@@ -75,7 +75,7 @@ function buildState({ state, valid, reason }: Entry, progress: CampaignProgressF
     metrics: workerTable(workers),
     verdict:
       valid === null
-        ? { valid: bad === 0 ? 'valid' : 'invalid', summary: soFar }
+        ? { valid: bad === 0 ? 'unknown' : 'invalid', summary: soFar }
         : { valid, summary: reason },
   };
 }

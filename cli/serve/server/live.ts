@@ -34,11 +34,12 @@ export async function* watchRun(directory: string, signal: AbortSignal): AsyncGe
   const tally = createTally(await createCheckStream(directory));
   const tail = createTail(join(directory, historyFile));
   while (!signal.aborted) {
-    const more = await tail.read(maxReadBytes, (line) => tally.add(line));
-    const entry = await readEntry(directory, Date.now());
+    const entry = await readEntry(directory);
     if (entry === null) return;
+    const more = await tail.read(maxReadBytes, (line) => tally.add(line));
     yield tally.state(entry);
-    if (entry.state !== 'running' && !more) return;
+    // A simulation can be faster than this reader, and its report has all that is left to read.
+    if (entry.state === 'finished' || (entry.state !== 'running' && !more)) return;
     if (!more) await waitForNextPoll(signal);
   }
 }
@@ -146,7 +147,7 @@ function createTally(stream: CheckStream | null): Tally {
         ...counts,
         perSecond: recent.length,
         faults: [...faults.values()].slice(0, 20),
-        verdict: verdictOf(entry, violation, stream !== null),
+        verdict: verdictOf(entry, violation, checking !== null && counts.ok > 0),
       };
     },
   };
@@ -168,6 +169,7 @@ function verdictOf(
 ): LiveState['verdict'] {
   if (entry.valid !== null) return { valid: entry.valid, summary: entry.reason };
   if (violation !== null) return { valid: 'invalid', summary: violation.slice(0, 1000) };
+  if (entry.state !== 'running') return { valid: 'unknown', summary: 'it ended without a verdict' };
   return isChecked
     ? { valid: 'valid', summary: 'no violation so far' }
     : { valid: 'unknown', summary: 'checked at the end' };

@@ -8,8 +8,8 @@ export interface EntryId {
   readonly timestamp: string;
 }
 
-/** The directory names that dtest creates. No other name is ever looked up on disk. */
-const namePattern = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,150}$/u;
+/** One segment of a path that is not hidden. No other name is ever looked up on disk. */
+const namePattern = /^[^./\\\0][^/\\\0]*$/u;
 
 /**
  * Validates the two directory names that identify a saved result. Returns null if either is
@@ -30,6 +30,12 @@ export function parseEntryId(text: string): EntryId | null {
 /** Formats the ID of a saved result as `name/timestamp`. */
 export function formatEntryId({ name, timestamp }: EntryId): string {
   return `${name}/${timestamp}`;
+}
+
+/** Returns the address of a result's page, or of something below it. */
+export function formatEntryUrl({ name, timestamp }: EntryId, below = ''): string {
+  const segments = ['run', name, timestamp, ...(below === '' ? [] : below.split('/'))];
+  return `/${segments.map((each) => encodeURIComponent(each.toWellFormed())).join('/')}`;
 }
 
 /**

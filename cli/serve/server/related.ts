@@ -1,25 +1,19 @@
-import { type JsonObject, isObject } from '../../../core/json.ts';
-import { filterItems } from '../../../diagnosis/evidence/json.ts';
+import type { CampaignOutcome } from '../../../campaign/read-campaign.ts';
+import { isObject } from '../../../core/json.ts';
 import { type EntryId, formatEntryId, parseEntryId } from './paths.ts';
 
 /** A link from an entry to a related saved result. */
-export interface Related {
-  /** The entry id, such as `register-raft/2026-01-31T12-00-00.000`. */
-  readonly id: string;
+export interface Related extends EntryId {
   readonly text: string;
 }
 
-/** Lists the failed runs that a campaign saved, from its `summary.json`. */
-export function listSavedRuns(summary: JsonObject): readonly Related[] {
-  const examples = filterItems(summary.failures, isObject).flatMap((group) =>
-    filterItems(group.examples, isObject),
-  );
-  return examples.flatMap(({ path, seed, reason }) => {
+/** Lists the runs that a campaign has saved, each once. */
+export function listSavedRuns(examples: CampaignOutcome['examples']): readonly Related[] {
+  const runs = examples.flatMap(({ path, seed, reason }) => {
     const id = idAt(path);
-    if (id === null) return [];
-    const why = typeof reason === 'string' ? reason.slice(0, 300) : '';
-    return [{ id: formatEntryId(id), text: `seed ${String(Number(seed))}: ${why}` }];
+    return id === null ? [] : { ...id, text: `seed ${seed}: ${reason}` };
   });
+  return [...Map.groupBy(runs, formatEntryId).values()].flatMap((same) => same.slice(0, 1));
 }
 
 /**
@@ -28,7 +22,7 @@ export function listSavedRuns(summary: JsonObject): readonly Related[] {
  */
 export function findCampaign(facts: unknown): readonly Related[] {
   const id = isObject(facts) ? idAt(facts.campaign) : null;
-  return id === null ? [] : [{ id: formatEntryId(id), text: 'The campaign that found it' }];
+  return id === null ? [] : [{ ...id, text: 'The campaign that found it' }];
 }
 
 /**

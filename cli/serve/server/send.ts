@@ -1,10 +1,12 @@
 import { createReadStream } from 'node:fs';
-import { lstat } from 'node:fs/promises';
+import { lstat, readFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import type { Context } from 'hono';
+import { brand } from '../../../reports/page/document.ts';
 import { filePolicy, reportPolicy } from './headers.ts';
-import { resolveEntryFile } from './paths.ts';
+import { formatEntryId, resolveEntryDirectory, resolveEntryFile } from './paths.ts';
 import { sendEntryNotFound, findRequested } from './reply.ts';
+import type { StoreIndex } from './store-index.ts';
 import { createZipStream } from './zip.ts';
 
 /**
@@ -23,9 +25,15 @@ export async function sendFile(context: Context, store: string): Promise<Respons
   const type = typeOf(path);
   context.header('Content-Security-Policy', type.policy);
   context.header('Content-Type', type.contentType);
+  if (type.policy === reportPolicy) return context.body(linkToList(await readFile(path, 'utf8')));
   context.header('Content-Length', String(size));
   const stream = size === 0 ? null : createReadStream(path, { end: size - 1 });
   return context.body(stream === null ? '' : (Readable.toWeb(stream) as ReadableStream));
+}
+
+/** A report is a file, and cannot know that it is being served. */
+function linkToList(page: string): string {
+  return page.replace(brand, `${brand}<a href="/">All results</a>`);
 }
 
 /**
@@ -52,12 +60,26 @@ function typeOf(path: string): { readonly contentType: string; readonly policy: 
   return { contentType: isText ? text : 'application/octet-stream', policy: filePolicy };
 }
 
-/** Sends an entry's directory as a zip archive. */
-export async function sendZip(context: Context, store: string): Promise<Response> {
+/** Sends an entry's directory as a zip archive. That of a campaign has its saved runs too, so that its links work. */
+export async function sendZip(
+  context: Context,
+  store: string,
+  index: StoreIndex,
+): Promise<Response> {
   const found = await findRequested(context, store);
-  if (found === null) return sendEntryNotFound(context);
+  const entry = found && (await index.entry(found));
+  if (found === null || entry === null) return sendEntryNotFound(context);
   const name = `${found.name}-${found.timestamp}`;
+  const directories = new Map<string, string>();
+  for (const id of entry.kind === 'campaign' ? [found, ...entry.related] : []) {
+    const directory = await resolveEntryDirectory(store, id);
+    if (directory !== null) directories.set(`${name}/${formatEntryId(id)}`, directory);
+  }
+  if (directories.size === 0) directories.set(name, found.directory);
   context.header('Content-Type', 'application/zip');
-  context.header('Content-Disposition', `attachment; filename="${name}.zip"`);
-  return context.body(await createZipStream(found.directory, name));
+  context.header(
+    'Content-Disposition',
+    `attachment; filename*=UTF-8''${encodeURIComponent(name)}.zip`,
+  );
+  return context.body(await createZipStream(directories));
 }

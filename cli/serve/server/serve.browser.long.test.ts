@@ -1,16 +1,19 @@
-import { join } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { execa } from 'execa';
 import type { Page } from 'playwright-core';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { sampleBench } from '../../../benchmark/compare/testing/sample-bench.ts';
 import type { WatchedPage } from '../../../reports/testing/browser.ts';
 import { lacksBrowser, overflow, shareBrowser } from '../../../reports/testing/shared-browser.ts';
+import { bin } from '../../testing/installation.ts';
 import { sampleEvents } from './testing/sample-store.ts';
-import { serveSampleStore } from './testing/served-store.ts';
+import { serveSampleStore, serverOf } from './testing/served-store.ts';
 
 /** Set `DTEST_SCREENSHOTS=directory` to save screenshots of the pages. */
 const pictures = process.env.DTEST_SCREENSHOTS;
-const { store, url } = await serveSampleStore();
+const { store, url, requestDeletion } = await serveSampleStore();
 
 async function keep(page: Page, name: string): Promise<void> {
   if (pictures === undefined) return;
@@ -85,22 +88,40 @@ describe.skipIf(lacksBrowser)('in a browser (skipped without Chromium)', () => {
     );
   });
 
-  it('follows a run in progress and reports when it has finished', async () => {
-    store.file(`${ids.live}/test.json`, '{"plan": {"workload": "register", "system": "raft"}}');
-    const watched = await visit(`${url}run/${ids.live}`);
+  it('watches a simulated run until it becomes its report', async () => {
+    const args = ['run', 'register', '--world', 'sim', '--time', '10h', '--store', store.path];
+    const running = execa(process.execPath, [bin, ...args, '--nodes', '3'], {
+      cwd: store.path,
+      reject: false,
+    });
+    onTestFinished(() => void running.kill('SIGKILL'));
+    await eventually('the run', () => existsSync(join(store.path, 'latest/test.json')));
+    const id = relative(realpathSync(store.path), realpathSync(join(store.path, 'latest')));
+    const watched = await visit(`${url}run/${id}`);
     const { page } = watched;
-    await until(page, `document.querySelector('[data-show="ok"]').textContent === '1,000'`);
+    const readOperations = `Number(document.querySelector('[data-show="ok"]').textContent.replaceAll(',', ''))`;
+    await until(page, `${readOperations} > 0`);
+    await until(page, `${readOperations} > ${String(await page.evaluate(readOperations))}`);
     await keep(page, 'live');
-    store.file(`${ids.live}/results.json`, { valid: 'invalid', reason: 'a stale read' });
-    await until(
-      page,
-      `document.querySelector('[data-show="verdict"]').textContent.includes('a stale read')`,
-    );
-    await until(
-      page,
-      `document.querySelector('[data-show="hint"]').textContent.includes('Finished')`,
-    );
-    expectNoComplaints(watched);
+    expect((await requestDeletion(id)).status).toBe(409);
+
+    running.kill('SIGINT');
+    await page.waitForURL(`${url}run/${id}/file/report.html`);
+    expect(await page.locator('#verdict').innerText()).toContain('register on raft (sim, 3 nodes');
+    await page.getByRole('link', { name: 'n2', exact: true }).click();
+    expect(await page.locator('body').innerText()).toContain('role is now');
+    await page.goBack();
+    await page.getByRole('link', { name: 'All results' }).click();
+    await page.waitForURL(url);
+  });
+
+  it('says so if the server has stopped', async () => {
+    const server = await serverOf(store);
+    const { page } = await visit(`${server.url}run/${ids.live}`);
+    await until(page, `document.querySelector('[data-show="ok"]').textContent === '1,000'`);
+    await server[Symbol.asyncDispose]();
+    await until(page, `document.title.startsWith('no connection')`);
+    expect(await page.locator('main').innerText()).not.toContain('running');
   });
 
   it('follows a benchmark in progress, with its stage and metrics so far', async () => {
@@ -122,11 +143,8 @@ describe.skipIf(lacksBrowser)('in a browser (skipped without Chromium)', () => {
     expect(await page.evaluate(rows)).toBe(2);
     store.bench({ ...bench, name: 'bench-live', rounds: bench.rounds.slice(0, 4) });
     await until(page, `${rows} === 4`);
-    store.remove(`${id}/progress.json`);
-    await until(
-      page,
-      `document.querySelector('[data-show="hint"]').textContent.includes('Finished')`,
-    );
+    for (const file of ['progress.json', '.owner']) store.remove(`${id}/${file}`);
+    await page.getByText('✓ valid').waitFor();
     expectNoComplaints(watched);
   });
 

@@ -46,12 +46,14 @@ describe('the list', () => {
     ['test.json', '{"schema":1,"plan":'],
     ['test.json', '[]'],
     ['results.json', '{"valid":'],
-  ])('does not show a run as in progress if its %s cannot be read', async (file, content) => {
+  ])('says why the %s of a run cannot be read', async (file, content) => {
     const id = store.run({ finished: false, workload: 'torn' });
     store.file(`${id}/${file}`, content);
+    expect((await requestDeletion(id)).status).toBe(409);
+    store.setOwner(id, 'killed');
     const { text } = await request(`/run/${id}`);
     expect(text).toContain('– broken');
-    expect(text).toContain(`its ${file} cannot be read`);
+    expect(text).toMatch(new RegExp(`class="reason value">.*${file}`, 'u'));
     expect(text).not.toContain('running');
   });
 
@@ -65,11 +67,16 @@ describe('the list', () => {
       { seed: 5, reason: 'a stale read', path: `store/${id}` },
       { seed: 6, reason: 'not saved', path: null },
     ];
-    store.file(`${campaign}/campaign.json`, { seeds: '1..9', command: 'dtest' });
+    store.file(`${campaign}/campaign.json`, {
+      seeds: '1..9',
+      command: 'dtest',
+      combinations: [{ workload: 'found', words: [] }],
+    });
     store.file(`${campaign}/summary.json`, {
       valid: 'invalid',
       reason: 'two failed',
       failures: [{ examples }],
+      combinations: [{ system: 'raft' }],
     });
     const { text } = await request(`/run/${campaign}`);
     expect(text).toContain(`<a class="value" href="/run/${id}">`);
@@ -78,12 +85,29 @@ describe('the list', () => {
     expect((await request(`/run/${id}`)).text).toContain(`href="/run/${campaign}"`);
     const beside = await request(`/run/campaign/${id}/report.html`);
     expect(beside.headers.location).toBe(`/run/${id}/file/report.html`);
+    const back = await request(`/run/found-raft/${campaign}/summary.html`);
+    expect(back.headers.location).toBe(`/run/${campaign}/file/summary.html`);
+    expect((await request(`/run/${id}`)).text).toContain('The report of its campaign refers');
+    const archive = (await request(`/run/${campaign}/zip`)).body.toString('latin1');
+    for (const file of [`${campaign}/summary.json`, `${id}/history.jsonl`])
+      expect(archive).toContain(`/${file}`);
+    expect((await request('/?system=raft&workload=found')).text).toContain(`/run/${campaign}`);
+  });
+
+  it('shows a result with any name, and its whole command', async () => {
+    const system = `Bücher #1 ${'long '.repeat(8)}store`;
+    const id = store.run({ system, workload: 'w'.repeat(150), number: 702 });
+    const { text } = await request(`/?system=${encodeURIComponent(system)}`);
+    const address = /href="(\/run\/[^"]+)"/u.exec(text)![1]!;
+    expect(decodeURIComponent(address)).toBe(`/run/${id}`);
+    expect((await request(address)).text).toContain('--seed 702</code>');
+    expect((await request(`${address}/zip`)).status).toBe(200);
   });
 
   it('shows new and changed results immediately', async () => {
     const id = store.run({ system: 'new', reason: 'first words', number: 700 });
     expect((await request('/?system=new')).text).toContain('first words');
-    store.file(`${id}/results.json`, { valid: 'invalid', reason: 'other words, and longer' });
+    store.finish(id, { valid: 'invalid', reason: 'other words, and longer' });
     expect((await request('/?system=new')).text).toContain('other words');
   });
 
@@ -153,7 +177,12 @@ describe('no path escapes the store', () => {
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const id = parseEntryId(text);
         if (id === null) return;
-        expect(`${id.name}/${id.timestamp}`).toMatch(/^[A-Za-z0-9][\w.-]*\/[A-Za-z0-9][\w.-]*$/u);
+        expect(join('/store', id.name, id.timestamp).split('/')).toEqual([
+          '',
+          'store',
+          id.name,
+          id.timestamp,
+        ]);
       }),
     );
     expect(entryId('..', 'x')).toBeNull();
@@ -173,7 +202,7 @@ describe('values are never markup', () => {
 
   it('in any string of a run', async () => {
     const id = store.run({ number: 850, system: 'hostile', reason: hostile });
-    const plan = { workload: hostile, system: hostile, world: hostile, settings: { bug: hostile } };
+    const plan = { workload: hostile, system: hostile, world: 'sim', settings: { bug: hostile } };
     store.file(`${id}/test.json`, { schema: 1, startedAt: hostile, command: hostile, plan });
     const pages = await Promise.all(
       [
@@ -356,13 +385,21 @@ describe('a run', () => {
     const { status, headers, body } = await request(`/run/${id}/zip`);
     expect(status).toBe(200);
     expect(headers['content-disposition']).toMatch(
-      /^attachment; filename="register-zip-[\w.-]+\.zip"$/u,
+      /^attachment; filename\*=UTF-8''register-zip-[\w.-]+\.zip$/u,
     );
     expect(body.subarray(0, 4).toString('latin1')).toBe('PK\u0003\u0004');
     const names = body.toString('latin1');
     for (const file of ['test.json', 'results.json', 'history.jsonl'])
       expect(names).toContain(`/${file}`);
     expect(names).not.toContain('leak');
+  });
+
+  it('that was killed is not said to be free of violations', async () => {
+    const id = store.run({ number: 952, events: sampleEvents(20), finished: false });
+    store.setOwner(id, 'killed');
+    let text = '';
+    for await (text of follow(id)) expect(text).not.toContain('no violation');
+    expect(text).toContain('"valid":"unknown","summary":"it ended without a verdict"');
   });
 
   it('is followed until it ends', async () => {
@@ -375,7 +412,7 @@ describe('a run', () => {
     let text = '';
     for await (text of follow(id)) {
       if (text.includes('"state":"running"') && !existsSync(join(store.path, id, 'results.json'))) {
-        store.file(`${id}/results.json`, { valid: 'invalid', reason: 'a stale read' });
+        store.finish(id, { valid: 'invalid', reason: 'a stale read' });
       }
     }
     expect(text).toContain('"ok":1000');

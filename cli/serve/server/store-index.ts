@@ -41,7 +41,7 @@ export function createStoreIndex(store: string): StoreIndex {
     // Always reread a running entry: it becomes unfinished when its owner is killed, without any
     // file changing.
     if (cached?.stamp === stamp && cached.entry?.state !== 'running') return cached.entry;
-    const entry = await readEntry(path, Date.now());
+    const entry = await readEntry(path);
     cache.set(key, { stamp, entry });
     return entry;
   };

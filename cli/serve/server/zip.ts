@@ -3,20 +3,18 @@ import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { ZipFile } from 'yazl';
 
-/** More files than any run has. */
-const maxFiles = 20_000;
-
 /**
- * Streams a directory as a zip archive. Symbolic links are skipped, because they could lead
- * anywhere.
+ * Streams directories as a zip archive, each under its key. Symbolic links are skipped, because they
+ * could lead anywhere.
  */
 export async function createZipStream(
-  directory: string,
-  prefix: string,
+  directories: ReadonlyMap<string, string>,
 ): Promise<ReadableStream<Uint8Array>> {
   const zip = new ZipFile();
-  for (const path of await listFiles(directory))
-    zip.addFile(join(directory, path), `${prefix}/${path}`);
+  for (const [prefix, directory] of directories) {
+    for (const path of await listFiles(directory))
+      zip.addFile(join(directory, path), `${prefix}/${path}`);
+  }
   zip.end();
   const output = zip.outputStream.pipe(new PassThrough());
   // A file that disappears aborts the download, not the server.
@@ -34,9 +32,6 @@ async function listFiles(directory: string): Promise<readonly string[]> {
       const kind = await lstat(join(directory, path)).catch(() => null);
       if (kind?.isDirectory() === true) open.push(path);
       else if (kind?.isFile() === true) found.push(path);
-      if (found.length > maxFiles) {
-        throw new Error(`expected at most ${maxFiles} files in ${directory}, found more`);
-      }
     }
   }
   return found;

@@ -190,7 +190,8 @@ function createItem(
       fromS,
       toS: received ? toSeconds(received) : Infinity,
       look: received ? (events.some((event) => event.kind === 'held') ? 'held' : 'ok') : 'lost',
-      text: output.slice(0, maxLabelLength),
+      // The first word names the kind of a message. After a method or a command, the next one does.
+      text: (/^\s*(?:[A-Z]+ )?[^\s,]*/u.exec(output)?.[0] ?? '').slice(0, maxLabelLength),
     };
   }
   const look = harmfulKinds.has(kind) ? 'bad' : fileKinds.has(kind) ? 'ok' : 'note';

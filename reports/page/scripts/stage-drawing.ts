@@ -44,7 +44,7 @@ export function drawScene(
   for (const item of scene.items) if (item.kind === 'bar') drawBar(context, item, isCrowded);
   for (const item of scene.items) if (item.kind === 'arrow') drawArrow(context, item);
   const arrows = scene.items.filter(({ kind }) => kind === 'arrow');
-  if (arrows.length * size * 1.6 <= right - left) labelArrows(context, arrows);
+  if (arrows.length * size * 1.6 <= right - left) labelArrows(context, scene.items);
   for (const item of scene.items) if (item.kind === 'note') drawNote(context, item);
   labelNotes(context, scene.items);
   if (selected !== undefined) drawSelection(context, selected);

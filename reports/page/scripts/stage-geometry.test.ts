@@ -37,12 +37,13 @@ const arrows = fc
     })),
   );
 
-it('message labels never overlap, and the first is always placed', async () => {
+it('message labels never overlap, and are inside the picture', async () => {
   await fc.assert(
     fc.property(arrows, (all) => {
       const placed = placeArrowLabels(all, view, (text) => text.length * 7);
-      expect(placed[0]?.item).toBe(all[0]);
+      if (all.some(({ fromS }) => fromS > 0.1 && fromS < 0.9)) expect(placed).not.toEqual([]);
       placed.forEach(({ box }, at) => {
+        expect([box.x >= view.left, box.x + box.width <= view.right]).toEqual([true, true]);
         expect(placed.slice(at + 1).some((other) => overlap(box, other.box))).toBe(false);
       });
     }),

@@ -50,13 +50,21 @@ export function getArrowEnds(item: Item, view: View): { readonly from: Point; re
 /** Candidate label positions as fractions of the arrow's length, best first. */
 const labelPositions = [0.3, 0.5, 0.7, 0.15, 0.85];
 
-/** Places a label on each arrow without overlaps. Arrows with no free position are omitted. */
+/** Places a label on each arrow without overlaps. Arrows with no free position are omitted. `taken` are the boxes of other labels. */
 export function placeArrowLabels(
   arrows: readonly Item[],
   view: View,
   widthOf: (text: string) => number,
+  taken: readonly Box[] = [],
 ): { readonly item: Item; readonly box: Box }[] {
   const placed: { readonly item: Item; readonly box: Box }[] = [];
+  const isFree = (box: Box): boolean => {
+    // Labels that touch read as one.
+    const spaced = { x: box.x - 6, y: box.y - 2, width: box.width + 12, height: box.height + 4 };
+    const others = [...taken, ...placed.map((other) => other.box)];
+    const isVisible = box.x >= view.left && box.x + box.width <= view.right;
+    return isVisible && !others.some((other) => overlap(spaced, other));
+  };
   for (const item of arrows) {
     const { from, to } = getArrowEnds(item, view);
     const width = widthOf(item.text) + 4;
@@ -67,7 +75,7 @@ export function placeArrowLabels(
         width,
         height: view.size,
       }))
-      .find((each) => !placed.some((other) => overlap(each, other.box)));
+      .find(isFree);
     if (box !== undefined) placed.push({ item, box });
   }
   return placed;

@@ -110,12 +110,12 @@ export function drawArrow({ ctx, view, palette }: DrawingContext, item: Item): v
 export function labelArrows({ ctx, view, palette }: DrawingContext, items: readonly Item[]): void {
   ctx.textAlign = 'center';
   const widthOf = (text: string): number => ctx.measureText(text).width;
-  for (const { item, box } of placeArrowLabels(items, view, widthOf)) {
+  const arrows = items.filter(({ kind }) => kind === 'arrow');
+  const taken = placeNoteLabels(listHarmful(items), view, widthOf).map(({ box }) => box);
+  for (const { item, box } of placeArrowLabels(arrows, view, widthOf, taken)) {
     const { x, y, width, height } = box;
-    ctx.globalAlpha = 0.8;
     ctx.fillStyle = palette.color('--paper');
     ctx.fillRect(x, y, width, height);
-    ctx.globalAlpha = 1;
     ctx.fillStyle = palette.color(item.look === 'lost' ? '--bad' : '--faint');
     ctx.fillText(item.text, x + width / 2, y + height / 2);
   }
@@ -141,13 +141,16 @@ export function drawNote({ ctx, view, palette }: DrawingContext, item: Item): vo
   ctx.stroke();
 }
 
+function listHarmful(items: readonly Item[]): Item[] {
+  return items.filter(({ kind, look }) => kind === 'note' && look === 'bad');
+}
+
 /** Labels the harmful events. */
 export function labelNotes({ ctx, view, palette }: DrawingContext, items: readonly Item[]): void {
   ctx.textAlign = 'left';
   ctx.fillStyle = palette.color('--bad');
-  const harmful = items.filter(({ kind, look }) => kind === 'note' && look === 'bad');
   const widthOf = (text: string): number => ctx.measureText(text).width;
-  for (const { text, box } of placeNoteLabels(harmful, view, widthOf))
+  for (const { text, box } of placeNoteLabels(listHarmful(items), view, widthOf))
     ctx.fillText(text, box.x, box.y + box.height / 2);
 }
 

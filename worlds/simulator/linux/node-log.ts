@@ -52,7 +52,7 @@ export class NodeLog {
 
 /** Puts the labels of a log on the clock of the run, which starts later than that of the simulation. */
 export function shiftLabels(log: string, originNs: number): string {
-  return log.replaceAll(/^\d+\.\d{6}(?= \| )/gm, (seconds) =>
+  return log.replaceAll(/^\d+\.\d{6}(?= )/gm, (seconds) =>
     (Number(seconds) - originNs / 1e9).toFixed(6),
   );
 }

@@ -3,9 +3,10 @@ import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { clip, shorten } from '../../../../core/visible-text.ts';
 import { renderNote } from '../../../../reports/page/elements.ts';
 import { type Column, renderHtmlTable } from '../../../../reports/table.ts';
-import { type CellTable, buildCellTable } from '../bench-metrics.ts';
+import { resultKinds } from '../../../../results/kinds.ts';
+import { type CellTable, buildCellTable, formatMetricValue } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';
-import { formatEntryId } from '../paths.ts';
+import { formatEntryId, formatEntryUrl } from '../paths.ts';
 import type { Related } from '../related.ts';
 import { renderLayout, renderVerdictMark, renderTime } from './layout.ts';
 import { describeEntry, hasMetrics } from './list-page.ts';
@@ -17,53 +18,55 @@ export interface EntryPage {
   readonly token: string;
 }
 
-/** The report files of all kinds of results. */
-const reports: ReadonlySet<string> = new Set(['report.html', 'bench-report.html', 'summary.html']);
+/** No shell accepts a longer one. */
+const maxCommandLength = 100_000;
 
 /** Renders the page of a result: its verdict, files and actions. */
 export function renderEntryPage({ entry, files, token }: EntryPage): string {
   const id = formatEntryId(entry);
-  const report = files.find(({ path }) => reports.has(path));
+  const report = files.find(({ path }) => path === resultKinds[entry.kind].report);
   const pictures = files
     .filter(({ path }) => /^charts\/[\w.-]+\.png$/u.test(path))
     .map(({ path }) => {
       const name = path.slice('charts/'.length, -'.png'.length);
-      return markup`<img src="/run/${id}/file/${path}" alt="${name}" loading="lazy">`;
+      return markup`<img src="${formatEntryUrl(entry, `file/${path}`)}" alt="${name}" loading="lazy">`;
     });
   const links = files.map(
     ({ path, bytes }) =>
-      markup`<li><a class="value" href="/run/${id}/file/${encodedPath(path)}">${shorten(path, 120)}</a>
+      markup`<li><a class="value" href="${formatEntryUrl(entry, `file/${path}`)}">${shorten(path, 120)}</a>
 <span class="faint small">${size(bytes)}</span></li>`,
   );
   return renderLayout(
     { title: `${entry.valid ?? entry.state}: ${shorten(id, 120)}`, at: 'other' },
     markup`<section class="verdict ${entry.valid ?? 'open'}">
-<p class="about small"><span class="value">${id}</span>, started ${renderTime(entry.startedAt)}</p>
+<p class="about small"><span class="value">${id}</span>, started ${renderTime(entry.startedAt)} UTC</p>
 <h1 class="value">${describeEntry(entry)}</h1>
-<p>${renderVerdictMark(entry)}</p>
-<p class="reason value">${clip(entry.reason, 600)}</p>
-${entry.command !== '' && markup`<div class="command"><pre><code>${clip(entry.command, 600)}</code></pre></div>`}
+<p data-mark>${renderVerdictMark(entry)}</p>
+<p class="reason value">${clip(entry.reason, 2000)}</p>
+${entry.command !== '' && markup`<div class="command"><pre><code>${clip(entry.command, maxCommandLength)}</code></pre></div>`}
 </section>
 ${isFollowed(entry) && liveSection(entry)}
-<div class="actions">${report && markup`<a class="button" href="/run/${id}/file/${report.path}">Open the report</a>`}
-<a class="button" href="/run/${id}/zip">Download as zip</a>${hasMetrics(entry) && trendLink(entry)}</div>
+<div class="actions">${report && markup`<a class="button" href="${formatEntryUrl(entry, `file/${report.path}`)}">Open the report</a>`}
+<a class="button" href="${formatEntryUrl(entry, 'zip')}">Download as zip</a>${hasMetrics(entry) && trendLink(entry)}</div>
 ${relatedSection(entry)}
 ${metricsSection(entry)}
 ${pictures.length > 0 && markup`<section><h2>Charts</h2><div class="gallery">${pictures}</div></section>`}
 <section><h2>Files</h2><ul class="links">${links}</ul></section>
-<section><details><summary>Delete…</summary><form method="post" action="/run/${id}/delete">
-<p>Deletes the directory and everything in it. This cannot be undone.</p>
+<section><details><summary>Delete…</summary><form method="post" action="${formatEntryUrl(entry, 'delete')}">
+<p>Deletes the directory and everything in it. This cannot be undone. ${warnOfLinks(entry)}</p>
 <input type="hidden" name="token" value="${token}">
 <button class="danger" type="submit">Delete permanently</button></form></details></section>`,
   );
 }
 
-function encodedPath(path: string): string {
-  return path.split('/').map(encodeURIComponent).join('/');
+function warnOfLinks({ kind, related }: Entry): string {
+  if (related.length === 0) return '';
+  return kind === 'campaign'
+    ? 'The runs that it has saved remain.'
+    : 'The report of its campaign refers to this run, and dtest needs it to replay that bug.';
 }
 
-function trendLink({ kind, system, workload }: Entry): Markup | null {
-  if (workload === '') return null;
+function trendLink({ kind, systems: [system = ''], workloads: [workload = ''] }: Entry): Markup {
   const query = new URLSearchParams({ kind, system, workload }).toString();
   return markup`<a class="button" href="/trends?${query}">Trend</a>`;
 }
@@ -117,35 +120,34 @@ function liveSection(entry: Entry): Markup | null {
     markup`<div><dt>${name}</dt><dd data-show="${show}">–</dd></div>`;
   const tiles = Object.entries(liveTiles[entry.kind]).map(([show, name]) => tile(name, show));
   const steps = { run: null, bench: 'Rounds', campaign: 'Runs' }[entry.kind];
-  return markup`<section data-live="/run/${formatEntryId(entry)}/live"><h2>Live</h2>
+  return markup`<section data-live="${formatEntryUrl(entry, 'live')}" data-state="${entry.state}"><h2>Live</h2>
 <p role="status"><strong data-show="verdict" class="value">…</strong></p>
 ${steps !== null && markup`<progress data-progress aria-label="${steps} completed"></progress>`}
 <dl class="tiles">${tile('state', 'state')}${tiles}</dl>
-${entry.kind === 'campaign' && renderLiveTable('worker', { columns: [], rows: [] })}
-<p class="faint" data-show="hint"></p></section>`;
+${entry.kind === 'campaign' && renderLiveTable('worker', { columns: [], rows: [] })}</section>`;
 }
 
 /** Renders links to the runs that a campaign saved, or to the campaign that saved a run. */
 function relatedSection({ kind, related }: Entry): Markup | null {
   if (related.length === 0) return null;
-  const link = ({ id, text }: Related): Markup =>
-    markup`<li><a class="value" href="/run/${id}">${id}</a> <span class="value">${text}</span></li>`;
-  return markup`<section><h2>${kind === 'campaign' ? 'Failed runs that were saved' : 'Belongs to'}</h2><ul>${related.slice(0, 200).map(link)}</ul></section>`;
+  const link = (other: Related): Markup =>
+    markup`<li><a class="value" href="${formatEntryUrl(other)}">${formatEntryId(other)}</a> <span class="value">${shorten(other.text, 300)}</span></li>`;
+  return markup`<section><h2>${kind === 'campaign' ? 'Saved runs' : 'Belongs to'}</h2><ul>${related.map(link)}</ul></section>`;
 }
 
 function metricsSection(entry: Entry): Markup | null {
-  const { kind, state, metrics } = entry;
+  const { kind, state, metrics, period } = entry;
   const isLive = kind === 'bench' && state === 'running';
   const entries = Object.entries(metrics).slice(0, 2000);
   if (entries.length === 0 && !isLive) return null;
   const content =
     kind === 'bench'
       ? [
-          renderNote('Means over the rounds; costs are per operation.'),
+          renderNote('Geometric means over the rounds; costs are per operation.'),
           renderLiveTable('measured', buildCellTable(entry)),
         ]
-      : markup`<dl class="facts">${entries.map(([name, value]) => markup`<dt class="value">${shorten(name, 120)}</dt><dd>${digits(value)}</dd>`)}</dl>`;
-  return markup`<section><h2>Metrics${isLive && ' so far'}</h2>${content}</section>`;
+      : markup`<dl class="facts">${entries.map(([name, value]) => markup`<dt class="value">${shorten(name, 120)}</dt><dd>${formatMetricValue(name, value)}</dd>`)}</dl>`;
+  return markup`<section><h2>Metrics${isLive && ' so far'}${period !== undefined && `: ${period}`}</h2>${content}</section>`;
 }
 
 /** Renders a table that the page's script updates. `title` is that of the first column. */

@@ -4,7 +4,7 @@ import { shorten } from '../../../../core/visible-text.ts';
 import { type Column, type Cell, renderHtmlTable } from '../../../../reports/table.ts';
 import type { Entry } from '../entry.ts';
 import { type Filter, type Page, listFilterValues } from '../filter.ts';
-import { formatEntryId } from '../paths.ts';
+import { formatEntryId, formatEntryUrl } from '../paths.ts';
 import { renderLayout, renderVerdictMark, renderTime } from './layout.ts';
 import { allKinds } from '../../../../results/kinds.ts';
 
@@ -20,7 +20,7 @@ export function renderListPage({ store, all, filter, page }: ListPage): string {
   return renderLayout(
     { title: `dtest: ${shorten(store, 80)}`, at: 'list' },
     markup`<section><h1>Runs</h1>
-<p class="faint">${page.found === all.length ? `${all.length}` : `${page.found} of ${all.length}`} in <code>${shorten(store, 200)}</code>, the newest first.</p>
+<p class="faint">${page.found === all.length ? `${all.length}` : `${page.found} of ${all.length}`} in <code>${shorten(store, 200)}</code>, the newest first. The figures of a run with faults cover only the time under faults.</p>
 ${renderFilterForm(all, filter)}
 ${page.shown.length === 0 ? empty(all.length) : table(page.shown)}
 ${pager(filter, page)}</section>`,
@@ -37,8 +37,8 @@ function empty(count: number): Markup {
 export function renderFilterForm(all: readonly Entry[], filter: Filter, more?: Markup): Markup {
   return markup`<form class="filters" method="get">
 ${renderSelect({ name: 'kind' }, allKinds, filter.kind)}
-${renderSelect({ name: 'system' }, listFilterValues(all, 'system'), filter.system)}
-${renderSelect({ name: 'workload' }, listFilterValues(all, 'workload'), filter.workload)}
+${renderSelect({ name: 'system' }, listFilterValues(all, 'systems'), filter.system)}
+${renderSelect({ name: 'workload' }, listFilterValues(all, 'workloads'), filter.workload)}
 ${renderSelect({ name: 'verdict' }, ['valid', 'invalid', 'unknown', 'running', 'unfinished', 'broken'], filter.verdict)}
 <label>from<input type="date" name="from" value="${filter.from}"></label>
 <label>to<input type="date" name="to" value="${filter.to}"></label>
@@ -65,7 +65,7 @@ export function renderSelect(
 
 /** The columns that identify an entry in a table. */
 export const entryColumns: readonly Column<Entry>[] = [
-  { title: 'started', kind: 'label', cell: (entry) => ({ html: renderLink(entry) }) },
+  { title: 'started (UTC)', kind: 'label', cell: (entry) => ({ html: renderLink(entry) }) },
   { title: 'verdict', kind: 'label', cell: (entry) => ({ html: renderVerdictMark(entry) }) },
   { title: 'what', kind: 'text', className: 'what', cell: describeEntry },
 ];
@@ -91,7 +91,7 @@ ${renderHtmlTable({ columns, rows }, { attributes: markup`class="entries"` })}
 }
 
 function renderLink(entry: Entry): Markup {
-  return markup`<a href="/run/${formatEntryId(entry)}">${renderTime(entry.startedAt)}</a>`;
+  return markup`<a href="${formatEntryUrl(entry)}">${renderTime(entry.startedAt)}</a>`;
 }
 
 /** Whether an entry can be compared with others, and has a trend. */
@@ -117,12 +117,11 @@ function throughputText({ kind, metrics }: Entry): string | Cell {
 }
 
 /** Describes an entry, such as `register on raft (local)`. */
-export function describeEntry({ kind, name, system, workload, world }: Entry): string {
-  if (workload === '') return shorten(name, 80);
-  if (kind === 'exploration') return `explore ${shorten(system, 80)}: ${shorten(workload, 60)}`;
-  const where = world === '' ? '' : ` (${shorten(world, 30)})`;
-  const subject = `${shorten(workload, 60)} on ${shorten(system, 80)}${where}`;
-  if (kind === 'campaign') return `campaign: ${shorten(workload, 60)}${where}`;
+export function describeEntry({ kind, name, systems, workloads, world, variant }: Entry): string {
+  if (systems.length + workloads.length === 0) return shorten(name, 80);
+  const tested = [workloads, systems].map((each) => shorten(each.join(', '), 80)).filter(Boolean);
+  const details = [world, variant].filter(Boolean).join(', ');
+  const subject = `${tested.join(' on ')}${details && ` (${shorten(details, 80)})`}`;
   return kind === 'run' ? subject : `${kind}: ${subject}`;
 }
 

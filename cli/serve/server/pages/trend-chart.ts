@@ -3,7 +3,7 @@ import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { shorten } from '../../../../core/visible-text.ts';
 import { formatMetricValue } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';
-import { formatEntryId } from '../paths.ts';
+import { formatEntryUrl } from '../paths.ts';
 
 export interface TrendPoint {
   readonly entry: Entry;
@@ -49,7 +49,7 @@ ${dates(points, x)}
 
 function drawPoint({ entry, value }: TrendPoint, metric: string, x: number, y: number): Markup {
   const label = `${formatStartTime(entry.startedAt)}, ${entry.valid ?? entry.state}: ${formatMetricValue(metric, value)}`;
-  return markup`<a href="/run/${formatEntryId(entry)}" aria-label="${label}"><title>${label}</title>${shape(entry.valid, x, y)}</a>
+  return markup`<a href="${formatEntryUrl(entry)}" aria-label="${label}"><title>${label}</title>${shape(entry.valid, x, y)}</a>
 `;
 }
 

@@ -12,6 +12,8 @@ export interface SampleStore extends Disposable {
   readonly path: string;
   /** Creates a run and returns its `name/timestamp`. */
   run(options?: SampleRun): string;
+  /** Gives a run in progress its results, and ends its owner. */
+  finish(id: string, options: SampleRun): void;
   bench(bench: Bench): string;
   /** Writes text as it is, and any other value as JSON. */
   file(path: string, content: unknown): void;
@@ -71,6 +73,10 @@ export function sampleStore(): SampleStore {
       if (options.finished !== false) file(`${id}/results.json`, resultsOf(options));
       else setOwner(id, 'running');
       return id;
+    },
+    finish(id, options) {
+      file(`${id}/results.json`, resultsOf(options));
+      rmSync(join(path, id, ownerFile), { force: true });
     },
     bench(bench) {
       const id = `${bench.name}/2026-01-31T12-00-00.000`;

@@ -1,4 +1,4 @@
-import { type Theme, useData, withBase } from 'vitepress';
+import { type Theme, inBrowser, useData, withBase } from 'vitepress';
 import DefaultTheme from 'vitepress/theme';
 import { defineComponent, h, onMounted, ref, watch } from 'vue';
 import './style.css';
@@ -36,10 +36,25 @@ const EmbeddedReport = defineComponent({
   },
 });
 
+/** The theme's own button would copy the prompts and the output of a session too. */
+function copyCommands(event: MouseEvent): void {
+  const button = event.target;
+  if (!(button instanceof Element) || !button.matches('.language-console > button.copy')) return;
+  const text = button.parentElement?.querySelector('pre')?.textContent ?? '';
+  const commands = text.match(/(?<=^\$ )(?:.*\\\n)*.*/gmu);
+  if (commands === null) return;
+  event.stopImmediatePropagation();
+  void navigator.clipboard.writeText(commands.join('\n')).then(() => {
+    button.classList.add('copied');
+    setTimeout(() => button.classList.remove('copied'), 2000);
+  });
+}
+
 export default {
   extends: DefaultTheme,
   enhanceApp({ app }) {
     app.component('MermaidDiagram', MermaidDiagram);
     app.component('EmbeddedReport', EmbeddedReport);
+    if (inBrowser) window.addEventListener('click', copyCommands, { capture: true });
   },
 } satisfies Theme;

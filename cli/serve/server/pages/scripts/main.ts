@@ -16,6 +16,13 @@ function follow(section: HTMLElement): void {
     const element = section.querySelector(`[data-show="${name}"]`);
     if (element !== null && element.textContent !== text) element.textContent = text;
   };
+  const wasRunning = section.dataset.state === 'running';
+  const { title } = document;
+  const showCard = (text: string): void => {
+    const mark = document.querySelector('[data-mark] .mark');
+    if (mark !== null) mark.textContent = text;
+    document.title = title.replace(/^\w+/u, text.slice(2));
+  };
   const source = new EventSource(section.dataset.live ?? '');
   source.addEventListener('state', (event: MessageEvent<string>) => {
     const now = JSON.parse(event.data) as LiveState | LiveBench | LiveCampaign;
@@ -31,9 +38,18 @@ function follow(section: HTMLElement): void {
     );
     section.classList.toggle('invalid', valid === 'invalid');
     show('state', now.state);
-    if (now.state === 'finished') show('hint', 'Finished. Reload the page to see the report.');
+    if (now.state === 'running') showCard('● running');
   });
-  source.addEventListener('end', () => source.close());
+  source.addEventListener('end', (event: MessageEvent<string>) => {
+    source.close();
+    if (wasRunning) location.replace(event.data);
+  });
+  // The browser tries again by itself, and the next state replaces this.
+  source.addEventListener('error', () => {
+    show('state', 'not known');
+    show('verdict', 'There is no connection to dtest serve, so these figures are out of date.');
+    if (wasRunning) showCard('– no connection');
+  });
 }
 
 function textsOf(now: LiveState | LiveBench | LiveCampaign): Readonly<Record<string, string>> {
