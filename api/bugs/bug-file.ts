@@ -47,6 +47,7 @@ const fields = [
   'settings',
   'identity',
   'symptoms',
+  'failurePattern',
   'needs',
   'logLine',
   'plan',
@@ -93,6 +94,9 @@ function parseBug(value: unknown): BugRecord {
     settings: readTexts(value, 'settings'),
     ...(schema === 1 ? upgradePattern(identity) : { identity }),
     ...(symptoms !== undefined && { symptoms: parseSymptoms(symptoms) }),
+    ...('failurePattern' in value && {
+      failurePattern: new RegExp(readText(value, 'failurePattern'), 'u').source,
+    }),
     ...(needs !== undefined && { needs: parseNeeds(needs) }),
     ...(logLine !== undefined && { logLine: parseLogLine(logLine) }),
     plan: isOfCampaign ? { ...plan, isSelected: true } : plan,

@@ -147,8 +147,10 @@ interface PatternSources {
 /** Returns what is known before any further run. An approximate bug needs what all of its failures had. */
 function draftPattern(bug: RunBug, sources: PatternSources): BugPattern {
   const { earlier, rates, logLine = earlier?.logLine } = sources;
-  // A file that lists symptoms is replaced by one that says what the bug needs.
-  const { identity } = earlier !== undefined && earlier.symptoms === undefined ? earlier : bug;
+  // A file that lists symptoms or has a pattern is replaced by one that says what the bug is and needs.
+  const isKept =
+    earlier !== undefined && (earlier.symptoms ?? earlier.failurePattern) === undefined;
+  const { identity } = isKept ? earlier : bug;
   const pattern = { identity, title: bug.title, logLine };
   if (bug.isApproximate !== true) return pattern;
   // Earlier failures say nothing about a new log line, unless they are known to have it.

@@ -66,6 +66,18 @@ it.each([lost, { failure: 'a node crashed in flush' }])('%j is the same today', 
   expect(upgradePattern(identity)).toEqual({ identity });
 });
 
+it.each([
+  [true, 'operator', 'a lambda called by flush'],
+  [true, 'operator', 'the lambda at store.cc:7'],
+  [true, 'operator, at Table::get', 'a lambda called by evict, at Table::get'],
+  [false, 'operator', 'a lambda called by evict, at Table::get'],
+  [false, 'operator', 'flush'],
+  [false, 'Key::operator', 'a lambda called by flush'],
+])('a crash in a lambda stays known: %s for %s and %s', (isCovered, old, place) => {
+  const toIdentity = (name: string) => ({ failure: `a segmentation fault in ${name}` });
+  expect(covers(load(toIdentity(old)), { identity: toIdentity(place) })).toBe(isCovered);
+});
+
 it('another symptom of its checker does not confirm its fix', () => {
   expect(isFollowed(load(stale), show('lost write', after('cut-off')))).toBe(true);
 });

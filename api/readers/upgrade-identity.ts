@@ -2,7 +2,7 @@
 // and the fault that was near it. Today those are a symptom, so such a bug covers the same failures as before.
 import type { Bug, BugIdentity } from '../../core/verdict/bug.ts';
 import type { BugSymptom } from '../../diagnosis/bugs/identity.ts';
-import { signatures } from '../../core/verdict/signatures.ts';
+import { signalDescriptions, signatures } from '../../core/verdict/signatures.ts';
 import { isUnexplained } from '../../diagnosis/bugs/run-bugs.ts';
 
 /** The identity may be today's, or one of 0.4.0. */
@@ -42,15 +42,27 @@ export function upgradeIdentity(stored: StoredIdentity): UpgradedIdentity {
 export function upgradePattern(stored: StoredIdentity): {
   readonly identity: BugIdentity;
   readonly symptoms?: readonly BugSymptom[];
+  readonly failurePattern?: string;
 } {
   const { identity, symptom } = upgradeIdentity(stored);
-  if (symptom === undefined) return { identity };
+  if (symptom === undefined) return { identity, ...widenToLambdas(identity) };
   // A bug that needs no fault also shows after faults, to which it then has no link.
   const links = symptom.link === 'no-fault' ? [symptom.link, 'unlinked'] : [symptom.link];
   const symptoms = listAnomalies(symptom).flatMap((anomaly) =>
     links.map((link) => ({ ...symptom, ...(anomaly !== undefined && { anomaly }), link })),
   );
   return { identity, symptoms };
+}
+
+/** The place of a crash in any lambda of C++ was `operator`. Today it names the caller or the line. */
+function widenToLambdas({ failure }: BugIdentity): { readonly failurePattern?: string } {
+  const isSignal = Object.values(signalDescriptions).some((signal) =>
+    failure.startsWith(signatures.fatalSignal(signal, '')),
+  );
+  const parts = failure.split(/(?<= in |, at )operator(?=, at |$)/u);
+  if (!isSignal || parts.length === 1) return {};
+  const lambda = '(?:a lambda called by|the lambda at) (?:(?!, at ).)+';
+  return { failurePattern: `^${parts.map((part) => RegExp.escape(part)).join(lambda)}$` };
 }
 
 function listAnomalies({ anomaly, link }: BugSymptom): readonly (string | undefined)[] {

@@ -15,6 +15,8 @@ export interface BugPattern extends Bug {
   readonly logLine?: string | undefined;
   /** If present, a failure with one of these symptoms is covered, and no other approximate one. The first is the likeliest. */
   readonly symptoms?: readonly BugSymptom[] | undefined;
+  /** A regular expression for the failures that it covers, if its identity does not tell them apart. */
+  readonly failurePattern?: string | undefined;
 }
 
 export interface RememberedBug extends BugPattern {
@@ -43,7 +45,9 @@ export function coversEveryWrongResult({ identity, needs, logLine }: BugPattern)
 }
 
 function hasIdentityOf(pattern: BugPattern, bug: ShownBug): boolean {
-  const { identity, symptoms } = pattern;
+  const { identity, symptoms, failurePattern } = pattern;
+  if (failurePattern !== undefined && new RegExp(failurePattern, 'u').test(bug.identity.failure))
+    return true;
   if (symptoms?.some((each) => hasSymptom(bug, each)) === true) return true;
   if (symptoms !== undefined && bug.isApproximate === true) return false;
   // A crash is only a doubt if a fault may explain it, but it is still the same place in the program.
