@@ -46,5 +46,5 @@ it.each<[Op, Json, Json, Json]>([
 
 it('an array with the balances of further accounts is not understood', async () => {
   const [, outcome] = await send({ op: 'read-accounts', key: 500, value: [0] }, [1, 7]);
-  expect(outcome).toMatchObject({ phase: 'fail', reason: 'unclear' });
+  expect(outcome).toMatchObject({ phase: 'fail', reason: 'unclear', isUnparsed: true });
 });

@@ -73,7 +73,7 @@ async function readAccounts(
   const { value: found, raw } = outcome;
   if (Array.isArray(found) && found.length > accounts.length) {
     const error = `expected the balances of the ${accounts.length} accounts in the request, got ${found.length} without their accounts`;
-    return { phase: 'fail', reason: 'unclear', error, ...(raw && { raw }) };
+    return { phase: 'fail', reason: 'unclear', error, isUnparsed: true, ...(raw && { raw }) };
   }
   if (!isObject(found)) return outcome;
   const own = Object.entries(found).flatMap(([name, balance]) => {

@@ -10,5 +10,7 @@ const userErrors = [Errors.CLIError, UsageError, BadInput, NotKeyed, NotText] as
 
 /** Returns the exit code of a command that ended with an error. */
 export function getErrorExitCode(error: unknown): number {
-  return userErrors.some((kind) => error instanceof kind) ? exitCodes.badInput : exitCodes.error;
+  // Some refusals come only once a run has begun. To import its error's class would slow every command.
+  const reason = error instanceof Error && error.name === 'RunAborted' ? error.cause : error;
+  return userErrors.some((kind) => reason instanceof kind) ? exitCodes.badInput : exitCodes.error;
 }

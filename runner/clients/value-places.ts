@@ -35,9 +35,10 @@ export function hasReadValues(op: OpName): boolean {
 /** Lists the numbers that a successful operation has read. */
 export function listReadNumbers(op: OpName, result: Json): number[] {
   if (lookups.includes(op)) return listNumbers(result);
-  if (!transactions.includes(op)) return [];
-  return (result as readonly Step[]).flatMap(([action, , read]) =>
-    action === 'r' ? listNumbers(read) : [],
+  // A result of another form is for the checker to judge.
+  if (!transactions.includes(op) || !Array.isArray(result)) return [];
+  return (result as readonly Json[]).flatMap((step) =>
+    Array.isArray(step) && step[0] === 'r' ? listNumbers(step[2] as Json) : [],
   );
 }
 

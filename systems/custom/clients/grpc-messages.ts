@@ -5,23 +5,33 @@ import type { Field, GrpcService, Message } from './grpc-service.ts';
 
 /** Finds the type of a field as protoc does: within its message first, and then further outside. */
 export function findFieldType(
-  { messages }: GrpcService,
+  service: GrpcService,
   parent: Message,
   { type, typeName }: Field,
 ): Message | undefined {
   if (type !== 'TYPE_MESSAGE') return undefined;
-  // The loader describes the request of a method with a copy, which lacks the full name.
-  const description = JSON.stringify(parent);
-  const [fullName = ''] =
-    [...messages].find(
-      ([, each]) => each.name === parent.name && JSON.stringify(each) === description,
-    ) ?? [];
-  const scope = fullName.split('.');
+  const { messages } = service;
+  const scope = getFullName(service, parent).split('.');
   for (let depth = scope.length; depth >= 0; depth--) {
     const found = messages.get([...scope.slice(0, depth), typeName.replace(/^\./, '')].join('.'));
     if (found !== undefined) return found;
   }
   return undefined;
+}
+
+const fullNames = new WeakMap<Message, string>();
+
+/** The loader describes the request of a method with a copy, which lacks the full name. */
+function getFullName({ messages }: GrpcService, message: Message): string {
+  const known = fullNames.get(message);
+  if (known !== undefined) return known;
+  const description = JSON.stringify(message);
+  const [fullName = ''] =
+    [...messages].find(
+      ([, each]) => each.name === message.name && JSON.stringify(each) === description,
+    ) ?? [];
+  fullNames.set(message, fullName);
+  return fullName;
 }
 
 /**
