@@ -59,6 +59,10 @@ export async function openSession(
     for (const service of cluster.services ?? [])
       await listener.onServiceLog?.(service.name, await service.logs());
   });
+  undo.defer(() => {
+    const log = cluster.programs?.getClientLog() ?? '';
+    if (log !== '') listener.onClientLog?.(log);
+  });
   undo.defer(async () => system.driver.close?.());
   const cleanup = undo.move();
   const rng = createKeyRng(test, 'keys');

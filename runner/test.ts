@@ -65,6 +65,8 @@ export interface RunListener {
   readonly onLog?: (node: NodeId, log: string) => Promise<void>;
   /** The same for each service of a Compose project that is not a node. */
   readonly onServiceLog?: (service: string, log: string) => Promise<void>;
+  /** @internal Called with the output of a simulated client's functions, if there was any. */
+  readonly onClientLog?: (log: string) => void;
   /** @internal See `WorldOptions`. */
   readonly onNodes?: WorldOptions['onNodes'];
   /** @internal The timers for notes to the user, if those of the run are virtual. */

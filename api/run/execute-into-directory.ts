@@ -106,6 +106,7 @@ async function executeInVirtualTime(
   const { time } = test.world;
   if (time === undefined) throw new Error('expected a world with virtual time');
   const logs = new Map<NodeId, string>();
+  let clientLog: string | undefined;
   /** When the run's clock read 0, on that of the nodes' logs. */
   let originNs: number | undefined;
   const append = (event: HistoryEvent): void => {
@@ -120,7 +121,8 @@ async function executeInVirtualTime(
     using follower =
       getNodeKind(test.plan) === 'program' ? followSimulation(directory.path) : undefined;
     const { onNodes, realTimers } = follower ?? {};
-    const own = { ...listener, onNodes, realTimers, onLog: keepLog };
+    const onClientLog = (log: string): void => void (clientLog = log);
+    const own = { ...listener, onNodes, realTimers, onLog: keepLog, onClientLog };
     const execution = await time.run(() => executeTest(test, { ...noSink, append }, own));
     // A run that fails to start has no events, and states its origin itself.
     if (typeof execution.facts.originNs === 'number') ({ originNs } = execution.facts);
@@ -129,8 +131,13 @@ async function executeInVirtualTime(
       : { ...execution, facts: { ...execution.facts, originNs } };
   } finally {
     await journal.flush();
-    for (const [node, log] of logs)
-      await listener.onLog?.(node, originNs === undefined ? log : shiftLabels(log, originNs));
+    const shift = (log: string): string =>
+      originNs === undefined ? log : shiftLabels(log, originNs);
+    for (const [node, log] of logs) await listener.onLog?.(node, shift(log));
+    if (clientLog !== undefined) {
+      const content = maskSecrets(shift(clientLog));
+      await writeArtifacts(directory, [{ path: 'client.log', content }]);
+    }
   }
 }
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { type SystemDefinition, defineSystem, http, run, shell } from '../../index.ts';
+import { type SystemDefinition, defineSystem, http, run } from '../../index.ts';
 import { whyNotSimulated } from '../../systems/custom/simulated/support.ts';
 import { whyToolchainUnsupported } from '../../worlds/simulator/go/support.ts';
 
@@ -12,13 +12,10 @@ const kv = {
 afterEach(() => void vi.unstubAllEnvs());
 
 it.each<[string, Partial<SystemDefinition>]>([
-  ['its client consists of functions', { client: { read: () => null } }],
-  ['its client is a subprocess', { client: shell({ read: 'kv get {key}' }) }],
-  ['its `setup` runs "kv init"', { setup: ['curl localhost:7001/begin', 'kv init'] }],
+  ['it was passed as a value', { client: { read: () => null } }],
   ['its `commands` need a shell', { commands: ['{program} > log'], nodePorts: [7001] }],
-  ['TLS', { tls: true }],
 ])('a Go system is not simulated because of this: %s', (reason, fields) => {
-  expect(whyNotSimulated(defineSystem({ ...kv, ...fields }))).toMatch(
+  expect(whyNotSimulated(defineSystem({ ...kv, ...fields }), false)).toMatch(
     new RegExp(`${reason}.*--world local`),
   );
 });

@@ -26,6 +26,7 @@ it.each<[Partial<SystemDefinition>, object]>([
     { reference: 'ruby' },
   ],
   [{ command: 'node server.js' }, { kind: 'bundled' }],
+  [{ go: '.', image: 'distroless', setup: ['curl localhost/init'] }, { packages: ['curl'] }],
   [
     { command: ({ port }) => ['python3', 'server.py', String(port)] },
     { packages: ['python3', 'python-is-python3'] },

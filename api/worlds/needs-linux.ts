@@ -39,6 +39,15 @@ const pythonCommands = ['python', 'python3', '/usr/bin/python3'];
 
 /** Chooses the image in which a system's programs can run. Throws `UsageError` if its file must name one. */
 export function chooseImage(system: System): ImageSpec {
+  const image = chooseProgramImage(system);
+  const { hasSetupCommands, startsProcessPerOperation } = system.traits ?? {};
+  if (hasSetupCommands !== true && startsProcessPerOperation !== true) return image;
+  // Command lines that were written on a Mac take its curl for granted.
+  if (image.kind === 'bundled') return { kind: 'packages', packages: ['curl'] };
+  return image.kind === 'packages' ? { ...image, packages: [...image.packages, 'curl'] } : image;
+}
+
+function chooseProgramImage(system: System): ImageSpec {
   // A Go program is static, and its own image often lacks even a shell.
   if (!hasNativePrograms(system)) return standardImages.node;
   if (system.launch.image.kind !== 'host') return system.launch.image;
@@ -53,8 +62,14 @@ export function chooseImage(system: System): ImageSpec {
   );
 }
 
+/** Whether the simulator runs any program that dtest does not build, including Bash and Node.js. */
+export function needsNativeGuest(system: System): boolean {
+  const { hasSetupCommands, simulatesNodeJs } = system.traits ?? {};
+  return hasSetupCommands === true || simulatesNodeJs === true || hasNativePrograms(system);
+}
+
 /** Whether a node or the client is a program that dtest does not build. */
-export function hasNativePrograms(system: System): boolean {
+function hasNativePrograms(system: System): boolean {
   const { launch, traits } = system;
   const hasNativeClient = traits?.hasClientProcesses === true && launch.goClient === undefined;
   return hasNativeClient || listNativeCommands(system).length > 0;

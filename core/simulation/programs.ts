@@ -20,6 +20,8 @@ export interface SimulatedPrograms {
   haveCommunicated(one: NodeId, other: NodeId): boolean;
   /** Lists the files of this machine that the programs have used. */
   listRealFiles(): readonly string[];
+  /** Returns what the functions of the system file have printed. */
+  getClientLog(): string;
   /** Lists the latest events of their machines, on the world's clock. */
   listEvents(): readonly TimedEvent[];
 }

@@ -139,6 +139,10 @@ export interface SystemTraits {
   readonly hasClientProcesses?: boolean;
   /** The client runs a command for each operation, which may take a second. */
   readonly startsProcessPerOperation?: boolean;
+  /** @internal Its `setup` consists of command lines. */
+  readonly hasSetupCommands?: boolean;
+  /** @internal In the simulator, its clients need a Node.js process, for their functions or for TLS. */
+  readonly simulatesNodeJs?: boolean;
   /** The sizes of the texts that it declares to store as values. */
   readonly valueSizes?: readonly number[] | undefined;
   /** Its client can send a text in place of a number, and knows where a response ends. */

@@ -119,3 +119,35 @@ describe('liveness', () => {
     expect(evaluate(events, { statusSamples: calm })?.valid).toBe('valid');
   });
 });
+
+describe('an outage', () => {
+  const mistake = 'the client threw TypeError at kv.ts:3: no';
+  const failure = (at: number, error: string): Timed => [
+    at,
+    { process: 0, op: 'read', value: null, phase: 'fail', error },
+  ];
+  const judgeOutage = (events: readonly Timed[], isDeadlock = false) => {
+    const seen = {
+      kind: 'outage',
+      form: 'after-healing',
+      scope: 'cluster',
+      wait: 'outlasted',
+    } as const;
+    const outages = [
+      { seen: { ...seen, isDeadlock }, cause: 'down', summary: 'no read succeeded' },
+    ];
+    return evaluate(events, { outages }, { mode: 'safety', hasOpaqueNodes: true });
+  };
+
+  it("is not claimed while the client's own code fails", () => {
+    expect(judgeOutage([failure(61, `not connected: ${mistake}`)])).toMatchObject({
+      valid: 'unknown',
+      summary: `operations kept failing because ${mistake}; correct the client`,
+    });
+  });
+
+  it('is a violation if the client has got over its error, or a node has a deadlock', () => {
+    expect(judgeOutage([failure(5, mistake), failure(61, 'timeout')])?.valid).toBe('invalid');
+    expect(judgeOutage([failure(61, mistake)], true)?.valid).toBe('invalid');
+  });
+});

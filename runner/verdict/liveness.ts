@@ -5,6 +5,7 @@ import type { Plan } from '../../core/run/run.ts';
 import { requiresProgress, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import type { Execution } from '../execution.ts';
+import { findLastingClientError } from './client-errors.ts';
 import { findLeader } from '../observer.ts';
 import { listFailure } from '../phases/outcomes.ts';
 import {
@@ -38,7 +39,7 @@ export function checkLiveness(
   const wrong = mustProgress ? listProgressFailures(plan, execution, periods) : [];
   const observed = execution.outages ?? [];
   const judgeAll = (outages: readonly ObservedOutage[]): RunFinding[] =>
-    outages.map((outage) => judgeOutage(outage, circumstances));
+    outages.map((outage) => judgeOutage(outage, execution.history, circumstances));
   const own = judgeAll(observed);
   // The recovery check of a program knows whether the outage lasted, which the phases do not say.
   const isDecided =
@@ -63,9 +64,16 @@ export function checkLiveness(
 }
 
 function judgeOutage(
-  { seen, ...described }: ObservedOutage,
+  outage: ObservedOutage,
+  history: History,
   circumstances: Circumstances,
 ): RunFinding {
+  const { seen, ...described } = outage;
+  const clientError = findLastingClientError(outage, history);
+  if (clientError !== undefined)
+    return reportMissingEvidence(
+      `operations kept failing because ${clientError}; correct the client`,
+    );
   if ('wait' in seen && seen.wait === 'cut-short')
     return reportMissingEvidence(
       `${described.summary}; after a violation, dtest did not wait longer`,

@@ -1,4 +1,6 @@
 import type { Node } from '../../core/cluster/cluster.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { VirtualNetwork } from '../../core/simulation/virtual-network.ts';
 import type { Driver } from '../../core/system/system.ts';
 import { createStartHooks } from './after-start.ts';
 import { toOperationNames } from './clients/client-call.ts';
@@ -19,6 +21,7 @@ import type { ClusterPeer, SetupTarget } from './peer.ts';
 import { createProgramPool } from './clients/program-client.ts';
 import type { Query } from './clients/query.ts';
 import { runSetup } from './setup.ts';
+import type { SimulatedFunctions } from './simulated/functions.ts';
 import { getClock } from './system-clock.ts';
 import { withReconnection } from './clients/reconnect.ts';
 import { createTextClient, createTextQuery } from './clients/text-client.ts';
@@ -56,7 +59,9 @@ export function createDriver(
       nodes: node.isBalancer === true ? hiddenPeers : directory.describeCluster(node),
       transport: directory.getTransport(node),
     });
-  const reader = (node: Node) => connect(node, { timeoutMs: readyMs, clock: getClock(node) });
+  let settings: Settings = {};
+  const reader = (node: Node) =>
+    connect(node, { timeoutMs: readyMs, clock: getClock(node), settings });
   const createSetupTarget = (node: Node, signal: AbortSignal): SetupTarget => ({
     ...createTarget(node, signal),
     internal: directory.getInternalEndpoint(node),
@@ -84,6 +89,9 @@ export function createDriver(
     inspect,
     async setup(nodes, _workload, options) {
       directory.learnCluster(nodes);
+      settings = options?.settings ?? {};
+      const network = nodes[0]?.virtualNetwork;
+      if (network !== undefined) await clients.startSimulated?.(network);
       await runSetup(definition, nodes, {
         ...options,
         clock: getClock(nodes[0]),
@@ -139,6 +147,8 @@ interface Clients {
   readonly keyUse?: KeyUse;
   /** Why no operation can succeed, whatever the nodes do, or null. */
   whyUnavailable?(): string | null;
+  /** Prepares a simulation for the client and the hooks. */
+  startSimulated?(network: VirtualNetwork): Promise<void> | undefined;
   connect(options: ClientOptions): ReturnType<Driver['connect']>;
   /** Absent for HTTP, which hooks can always use, and for functions. */
   readonly query?: Query;
@@ -149,17 +159,22 @@ interface Clients {
 export function createClients(
   { client }: Pick<SystemDefinition<unknown>, 'client'>,
   cwd: string,
+  simulated?: SimulatedFunctions,
 ): Clients {
   if (!('kind' in client)) {
     const keyUse = new KeyUse();
     return {
       keyUse,
       operations: toOperationNames(withTransactions(Object.keys(client))),
-      connect: (options) =>
-        withReconnection(
-          () => Promise.resolve(createFunctionClient(client, options, keyUse)),
+      startSimulated: (network) => simulated?.start(network),
+      connect(options) {
+        const network = options.transport?.virtualNetwork;
+        const functions = network && simulated?.bindClient(network);
+        return withReconnection(
+          () => Promise.resolve(createFunctionClient(client, options, keyUse, functions)),
           options.clock,
-        ),
+        );
+      },
     };
   }
   if (client.kind === 'grpc') {

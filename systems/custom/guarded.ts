@@ -12,6 +12,16 @@ export interface GuardedCall<Result> {
   end(error: unknown): void;
 }
 
+export interface GuardOptions {
+  /** Called with each uncaught error of the work. */
+  readonly onStray?: (error: unknown) => void;
+  /** Present if the work runs in a simulated process. */
+  readonly network?: Node['virtualNetwork'];
+}
+
+/** The virtual time in which a simulated process can react to an abort. */
+const simulatedTurnMs = 1;
+
 /**
  * Runs user code that may throw asynchronously or never finish, and returns its `result` promise
  * and an `end` function that rejects it. The promise also rejects just after the signal aborts.
@@ -19,19 +29,24 @@ export interface GuardedCall<Result> {
 export function runGuarded<Result>(
   signal: AbortSignal,
   work: () => Result,
-  onStray: (error: unknown) => void = () => undefined,
+  { onStray, network }: GuardOptions = {},
 ): GuardedCall<Awaited<Result>> {
   const { promise, resolve, reject } = Promise.withResolvers<Awaited<Result>>();
   const end = (error: unknown): void => {
     reject(error instanceof Error ? error : new Error(stringify(error)));
   };
   // The user code sees the abort too, and gets one turn of the event loop to report its outcome.
-  const onAbort = (): void => void setImmediate(() => end(signal.reason));
-  signal.addEventListener('abort', onAbort, { once: true });
+  const onAbort = (): void => {
+    const giveUp = (): void => end(signal.reason);
+    if (network === undefined) setImmediate(giveUp);
+    else network.clock.after(simulatedTurnMs, giveUp);
+  };
+  if (signal.aborted) onAbort();
+  else signal.addEventListener('abort', onAbort, { once: true });
   const owner = {
     onStray(error: unknown) {
       end(error);
-      onStray(error);
+      onStray?.(error);
     },
   };
   // A synchronous throw becomes a rejection.
@@ -54,7 +69,7 @@ export function runHook(
   const network = node?.virtualNetwork;
   return network === undefined
     ? runGuarded(signal, hook).result
-    : runSimulatedHook(network, name, hook);
+    : runSimulatedHook({ network, signal }, name, hook);
 }
 
 /** Runs the hook of a fault. In the simulator, one that needs the real world fails, and the run goes on. */
@@ -68,6 +83,6 @@ export function runFaultHook(
   if (network === undefined) return runGuarded(signal, hook).result;
   return new Promise((resolve, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
-    runSimulatedHook(network, name, hook, reject).then(resolve, reject);
+    runSimulatedHook({ network, signal }, name, hook, reject).then(resolve, reject);
   });
 }

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { importFile, reimportFile } from './import-file.ts';
+import { getLoadedSource, importFile, reimportFile } from './import-file.ts';
 
 const directory = createSuiteDirectory();
 
@@ -49,4 +49,17 @@ it('a reimport that throws does not affect the next one', async () => {
     'no',
   );
   expect(await call(reimportFile(good))).toBe(3);
+});
+
+it("the loaded source of a file has its own modules without types, and no other file's", async () => {
+  await importFile(write('unrelated.ts', 'export default 1;'));
+  const script = write('legacy.cjs', 'module.exports = 2;');
+  write('typed.ts', "import './legacy.cjs'; export const two: number = 2;");
+  const path = write('importing.ts', "export { two as default } from './typed.ts';");
+  await importFile(path);
+  write('typed.ts', 'an edit');
+  const { url, modules, scripts } = getLoadedSource(path);
+  expect(Object.keys(modules)).toEqual([url, new URL('typed.ts', url).href]);
+  expect(Object.values(modules)[1]).toMatch(/const two {8} = 2;$/);
+  expect(scripts).toEqual([script]);
 });

@@ -2,6 +2,7 @@ import { realpathSync } from 'node:fs';
 import { type LoadFnOutput, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryUrl } from '../../core/entry-point.ts';
+import { stripTypes } from '../../core/host/strip-types.ts';
 import { readTextFile } from '../../core/host/text-file.ts';
 import { isObject } from '../../core/json.ts';
 import type { System } from '../../core/system/system.ts';
@@ -13,6 +14,11 @@ const dtestUrl = entryUrl('index.ts').href;
  * that an edit does not affect a running campaign.
  */
 const ownModules = new Map<string, LoadFnOutput>();
+
+/** The URLs that each of them imports, apart from packages. */
+const ownImports = new Map<string, Set<string>>();
+/** The URL to which the path of each imported file has led. */
+const resolvedUrls = new Map<string, string>();
 
 /**
  * Imports a user's TypeScript or JavaScript file and returns its default export. Within it, `import
@@ -31,6 +37,39 @@ export async function listScenarios({ file }: System): Promise<readonly string[]
 /** Like `importFile`, but returns all exports. */
 export function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
   return importInstance(path, editedInstances.get(path));
+}
+
+/** An imported file, with the user's own modules that it imports. */
+export interface LoadedSource {
+  readonly url: string;
+  /** The JavaScript of the ES modules, by URL, as they were loaded. */
+  readonly modules: Readonly<Record<string, string>>;
+  /** The paths of the CommonJS modules. */
+  readonly scripts: readonly string[];
+}
+
+export function getLoadedSource(path: string): LoadedSource {
+  const url = resolvedUrls.get(path) ?? pathToFileURL(path).href;
+  const urls = new Set([url]);
+  const modules: Record<string, string> = {};
+  const scripts: string[] = [];
+  for (const each of urls) {
+    for (const imported of ownImports.get(each) ?? []) urls.add(imported);
+    const loaded = ownModules.get(each);
+    if (loaded !== undefined) modules[each] = toJavaScript(loaded);
+    else if (/\.c?[jt]s$/.test(each)) scripts.push(fileURLToPath(each));
+  }
+  return { url, modules, scripts };
+}
+
+const strippedSources = new WeakMap<LoadFnOutput, string>();
+
+function toJavaScript(loaded: LoadFnOutput): string {
+  const source = loaded.source as string;
+  if (loaded.format !== 'module-typescript') return source;
+  const script = strippedSources.get(loaded) ?? stripTypes(source);
+  strippedSources.set(loaded, script);
+  return script;
 }
 
 let instances = 0;
@@ -74,9 +113,14 @@ async function importInstance(
       if (specifier === 'dtest') return { url: dtestUrl, shortCircuit: true };
       const resolved = next(specifier, context);
       const { url } = resolved;
-      const isOwn =
-        specifier === fileUrl || (ownUrls.has(context.parentURL ?? '') && isOutsidePackages(url));
-      if (!isOwn) return resolved;
+      const { parentURL: parent = '' } = context;
+      if (specifier === fileUrl) {
+        resolvedUrls.set(path, url);
+      } else if (ownUrls.has(parent) && isOutsidePackages(url)) {
+        ownImports.set(parent, (ownImports.get(parent) ?? new Set()).add(url));
+      } else {
+        return resolved;
+      }
       ownUrls.add(url);
       if (instance === undefined || !ownModules.has(url)) return resolved;
       return { ...resolved, importAttributes: { type: instance } };

@@ -9,7 +9,6 @@ import { type ParsedRequest, extractValues, parseRequest } from './clients/http-
 import type { GrpcClient } from './clients/grpc.ts';
 import { MalformedRequest, type Query } from './clients/query.ts';
 import { type TextClient, parseTextRequest } from './clients/text-requests.ts';
-import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
 import { formatError } from './outcomes.ts';
 import type { QueryTarget } from './peer.ts';
 import { excerpt } from './raw-exchange.ts';
@@ -35,11 +34,14 @@ export function createTargetFactory(
 ): CreateTarget {
   // Real clusters share one agent, and each simulation has its own.
   const agents = new WeakMap<object, Agent>();
-  const queries = new WeakMap<OtherClient, Query | undefined>();
+  const queries = new Map<string, Query | undefined>();
   const findQuery = (template: string, via: Headers | OtherClient): Query | undefined => {
     if (!isClient(via)) return isHttpRequest(template) ? undefined : createQuery();
-    if (!queries.has(via)) queries.set(via, createQuery(via));
-    return queries.get(via);
+    // A simulated process sends a new copy of the client each time, without its functions.
+    const bare = via.kind === 'grpc' ? { ...via, calls: {} } : { ...via, requests: {} };
+    const key = JSON.stringify(bare);
+    if (!queries.has(key)) queries.set(key, createQuery(bare));
+    return queries.get(key);
   };
   return (node, signal) => {
     const transport = directory.getTransport(node);
@@ -50,18 +52,6 @@ export function createTargetFactory(
       ...directory.describe(node),
       signal,
       request(template, via = {}) {
-        if (
-          node.virtualNetwork !== undefined &&
-          isClient(via) &&
-          via.kind === 'text' &&
-          via.protocol === 'shell'
-        ) {
-          const error = new UnsupportedUse(
-            'a hook uses shell(), which needs real sockets; use --world local',
-          );
-          node.virtualNetwork.abort(error);
-          return Promise.reject(error);
-        }
         const query = findQuery(template, via);
         const options = {
           target,

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { IndeterminateReason, Reason } from '../../core/history/reason.ts';
@@ -92,6 +93,18 @@ export function formatError(error: unknown): string {
 /** Returns a string unchanged, and any other value as JSON. */
 export function stringify(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value ?? null);
+}
+
+/** Formats any value of user code. Never throws, because recording must not change an outcome. */
+export function formatRecorded(value: unknown): string {
+  if (typeof value === 'string') return value;
+  if (value instanceof Uint8Array) return Buffer.from(value).toString();
+  if (value instanceof Error) return String(value);
+  try {
+    return JSON.stringify(value ?? null);
+  } catch {
+    return inspect(value, { breakLength: Infinity });
+  }
 }
 
 export function getErrorCode(error: unknown): string {

@@ -1,7 +1,7 @@
-import { inspect } from 'node:util';
 import type { Outcome, RawExchange } from '../../core/history/event.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
 import { abbreviate } from './abbreviate.ts';
+import { formatRecorded } from './outcomes.ts';
 
 const maxExchangeLength = 300;
 const maxErrorLength = 1000;
@@ -78,16 +78,4 @@ export function createExchangeRecorder(): ExchangeRecorder {
       return attachExchange(outcome, { request, response: responses.join('; ') });
     },
   };
-}
-
-/** Never throws, because recording must not change an outcome. */
-function formatRecorded(value: unknown): string {
-  if (typeof value === 'string') return value;
-  if (value instanceof Uint8Array) return Buffer.from(value).toString();
-  if (value instanceof Error) return String(value);
-  try {
-    return JSON.stringify(value ?? null);
-  } catch {
-    return inspect(value, { breakLength: Infinity });
-  }
 }

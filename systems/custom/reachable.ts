@@ -1,7 +1,8 @@
-import { connect } from 'node:net';
+import { type Socket, connect } from 'node:net';
 import { type ConnectionOptions, connect as connectWithTls } from 'node:tls';
 import type { Address, Node } from '../../core/cluster/cluster.ts';
 import { formatError } from './outcomes.ts';
+import { connectVirtually } from './simulated/socket.ts';
 import { explainConnectionError } from './tls.ts';
 
 /** Returns why a node does not listen for clients at this address, or null if it does. */
@@ -18,6 +19,12 @@ export async function probeNode(
     : `the process of ${node.id} has exited`;
 }
 
+interface ProbeOptions {
+  readonly tls?: ConnectionOptions | undefined;
+  /** Present if the address is simulated. */
+  readonly network?: Node['virtualNetwork'];
+}
+
 /**
  * Tries to connect, and returns the error message or null on success. A paused process also passes,
  * because its kernel accepts the connection. With `tls`, the handshake must succeed too.
@@ -25,11 +32,10 @@ export async function probeNode(
 export function probeConnection(
   { host, port }: Address,
   signal: AbortSignal,
-  tls?: ConnectionOptions,
+  { tls, network }: ProbeOptions = {},
 ): Promise<string | null> {
   return new Promise((resolve) => {
-    const socket =
-      tls === undefined ? connect({ host, port }) : connectWithTls({ ...tls, host, port });
+    const socket = openSocket({ host, port }, { tls, network });
     const end = (problem: string | null): void => {
       signal.removeEventListener('abort', onAbort);
       socket.destroy();
@@ -41,4 +47,9 @@ export function probeConnection(
     signal.addEventListener('abort', onAbort);
     if (signal.aborted) onAbort();
   });
+}
+
+function openSocket(to: Address, { tls, network }: ProbeOptions): Socket {
+  if (network !== undefined) return connectVirtually(network, to);
+  return tls === undefined ? connect(to) : connectWithTls({ ...tls, ...to });
 }

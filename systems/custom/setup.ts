@@ -13,7 +13,6 @@ import { probeNode } from './reachable.ts';
 import { excerpt } from './raw-exchange.ts';
 import { runShellCommand } from './shell-command.ts';
 import { trackRequest } from './simulated/hooks.ts';
-import { runSimulatedCommand } from './simulated/setup-commands.ts';
 
 const deadlineMs = 180_000;
 const pollIntervalMs = 100;
@@ -133,7 +132,9 @@ async function callUntilSuccess(
       const last = formatError(error);
       first ??= last;
       const problem = last === first ? last : `${last} (the first attempt: ${first})`;
-      if (signal.aborted || isDefiniteFailure(error) || error instanceof ReferenceError)
+      // The error of a simulated process has only the name of its class.
+      const isMistake = error instanceof Error && error.name === 'ReferenceError';
+      if (signal.aborted || isDefiniteFailure(error) || isMistake)
         throw new Error(problem, { cause: error });
       for (const node of nodes) await assertRunning(node);
       if (clock.nowNs() / 1e6 > endMs) {
@@ -158,9 +159,7 @@ async function runUntilSuccess(
   const either = AbortSignal.any([signal, deadline.signal]);
   let problem = `did not exit within ${commandDeadlineMs / 1000} s`;
   while (!either.aborted) {
-    const { code, stdout, stderr } = await (network === undefined
-      ? runShellCommand(line, directory, either)
-      : runSimulatedCommand(line, network, either));
+    const { code, stdout, stderr } = await runShellCommand(line, directory, either, network);
     if (code === 0 && !isNotLeaderText(stdout + stderr)) return;
     if (code !== null) problem = `exited with code ${code}, and printed: ${stdout}${stderr}`;
     await clock.sleep(retryIntervalMs);

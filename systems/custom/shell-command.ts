@@ -1,25 +1,21 @@
 import { addAbortListener } from 'node:events';
 import { execa } from 'execa';
 import { killAfterExit } from '../../core/host/watchdog.ts';
+import type { VirtualNetwork } from '../../core/simulation/virtual-network.ts';
 import { maxResponseBytes } from './response-limit.ts';
-
-/** How a shell command ended. */
-export interface ShellResult {
-  /** Null if a signal ended it. */
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+import { type ShellResult, runSimulatedCommand } from './simulated/shell.ts';
 
 /**
- * Runs a command line with Bash. It is killed with its descendants when the signal aborts or it
- * prints too much. Rejects only if Bash cannot be started.
+ * Runs a command line with Bash, in the simulator if there is a `network`. It is killed with its
+ * descendants when the signal aborts or it prints too much. Rejects only if Bash cannot be started.
  */
 export async function runShellCommand(
   line: string,
   directory: string,
   signal: AbortSignal,
+  network?: VirtualNetwork,
 ): Promise<ShellResult> {
+  if (network !== undefined) return runSimulatedCommand(line, network, signal);
   const child = execa('bash', ['-c', line], {
     cwd: directory,
     detached: true,

@@ -22,6 +22,11 @@ export function runWithOwner<Result>(owner: ErrorOwner, work: () => Result): Res
   return owners.run(owner, work);
 }
 
+/** Returns the owner of the code that is running, if it has one. */
+export function getOwner(): ErrorOwner | undefined {
+  return owners.getStore();
+}
+
 let isListening = false;
 
 /**

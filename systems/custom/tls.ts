@@ -1,24 +1,28 @@
 import { readFileSync } from 'node:fs';
-import { isIP } from 'node:net';
 import { resolve } from 'node:path';
-import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls';
+import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import { assertKnown } from '../../core/options/nearest.ts';
 import type { SystemDefinition } from './definition.ts';
 import { formatError } from './outcomes.ts';
 import type { Peer } from './peer.ts';
+import { type PemField, type TlsIdentity, verifyName } from './tls-identity.ts';
 import type { TlsOptions } from './tls-options.ts';
 
 /** The loaded TLS configuration of a system. */
 export interface Tls {
   readonly pem: Readonly<Partial<Record<PemField, Buffer>>>;
   /** Returns the options of a connection to a node. */
-  optionsFor(node: Peer): ConnectionOptions;
+  optionsFor(node: Peer): TlsConnection;
   /** The options of a connection to any other server, which gets no client certificate. */
-  readonly outsideOptions: ConnectionOptions;
+  readonly outsideOptions: TlsConnection;
 }
 
-const pemFields = ['ca', 'cert', 'key'] as const;
-type PemField = (typeof pemFields)[number];
+/** The options of a real connection, and the same as data for a simulated one. */
+export interface TlsConnection extends ConnectionOptions {
+  readonly identity: TlsIdentity;
+}
+
+const pemFields: readonly PemField[] = ['ca', 'cert', 'key'];
 
 /**
  * Returns a function that reads the certificates on its first call, or undefined without `options`.
@@ -66,20 +70,16 @@ function loadTls(options: TlsOptions, directory: string): Tls {
   }
   const secureContext = createContext(pem);
   const { serverName } = options;
-  // An explicit value takes precedence over NODE_TLS_REJECT_UNAUTHORIZED.
-  const verified = { rejectUnauthorized: true };
+  const texts: TlsIdentity['pem'] = Object.fromEntries(
+    Object.entries(pem).map(([field, content]) => [field, content.toString()]),
+  );
+  const trusted = texts.ca === undefined ? {} : { ca: texts.ca };
   return {
     pem,
-    outsideOptions: { ...verified, ca: pem.ca },
+    outsideOptions: { ...trusted, rejectUnauthorized: true, identity: { pem: trusted } },
     optionsFor(node) {
       const name = (typeof serverName === 'function' ? serverName(node) : serverName) ?? node.host;
-      return {
-        ...verified,
-        secureContext,
-        // Server Name Indication cannot carry an IP address (RFC 6066, section 3).
-        ...(isIP(name) === 0 ? { servername: name } : {}),
-        checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
-      };
+      return { ...verifyName(name), secureContext, identity: { pem: texts, name } };
     },
   };
 }

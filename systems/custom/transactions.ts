@@ -17,8 +17,13 @@ export function withTransactions(own: readonly string[]): readonly string[] {
 }
 
 /** A transaction failed before its commit. The connection must be closed, which rolls it back. */
-export class RolledBack extends Error {
+class RolledBack extends Error {
   override readonly name = 'RolledBack';
+}
+
+/** Whether an error is a `RolledBack`, also of a simulated process. */
+export function isRolledBack(error: unknown): boolean {
+  return error instanceof Error && error.name === 'RolledBack';
 }
 
 /**

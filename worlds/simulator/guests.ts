@@ -5,7 +5,7 @@ import { buildForSimulator } from './go/build.ts';
 import type { CoverageCollector } from './go/coverage.ts';
 import { createGoGuest } from './go/guest.ts';
 import { type LockSites, chooseLockSites } from './go/lock-sites.ts';
-import type { Guest, Guests } from './linux/guest.ts';
+import type { Guests } from './linux/guest.ts';
 import { Limits } from './native/limits.ts';
 import { LaunchInputs, directoryInput } from './linux/launch-inputs.ts';
 import { createNativeGuest, inheritEnvironment } from './native/guest.ts';
@@ -24,11 +24,13 @@ export function createGuests(
     ...conditions.goroutines,
     sites: rngOf(seed, 'locks'),
   };
-  const createClient = (): Guest => {
-    const built = goClient && buildForSimulator(goClient);
-    return built?.hasOverlay === true
-      ? createGoGuest(built.path)
-      : createNativeGuest({ executable: built?.path, programFiles, limits });
+  // Only a native program sees these.
+  const nativeInputs = { ...inheritEnvironment(), [directoryInput]: programFiles.cwd };
+  const createClientGuest: Guests['createClientGuest'] = (kind) => {
+    const built = kind === 'built' ? goClient && buildForSimulator(goClient) : undefined;
+    if (built?.hasOverlay === true) return createGoGuest(built.path);
+    inputs.addNew(nativeInputs);
+    return inputs.watchClient(createNativeGuest({ executable: built?.path, programFiles, limits }));
   };
   let lockSites: LockSites | undefined;
   const createNode: Guests['getGuest'] = (id) => {
@@ -44,12 +46,11 @@ export function createGuests(
       onCoverage: coverage.watch(built.sha256),
     });
   };
-  // Only a native program sees these.
-  if (go === undefined) inputs.add({ ...inheritEnvironment(), [directoryInput]: programFiles.cwd });
+  if (go === undefined) inputs.add(nativeInputs);
   return {
     facts: go === undefined ? {} : { go: buildForSimulator(go).version },
     collectFacts: () => ({ ...programFiles.toFacts(), ...inputs.toFacts(), ...limits.toFacts() }),
-    client: traits?.hasClientProcesses === true ? createClient() : undefined,
+    createClientGuest,
     getGuest: (id) => inputs.watch(createNode(id)),
   };
 }

@@ -128,14 +128,14 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
 
 /**
  * Whether to call the gRPC methods of a service instead of the client program of its examples,
- * which is slow and cannot be simulated. If so, a note gives the alternative.
+ * which is slow. If so, a note gives the alternative.
  */
 function prefersGrpc({ project, notes }: Context, { section }: ExampleClient): boolean {
   const { clientCommands } = section;
   if (clientCommands === undefined) return false;
   if ((inferGrpcCalls(parseServices(project.protos))?.calls.length ?? 0) === 0) return false;
   notes.push(
-    `\`client\` calls gRPC itself, because the simulator cannot run the client program of the examples; if that program uses another protocol, import \`shell\` and write ${clientCommands}`,
+    `\`client\` calls gRPC itself, because to start the client program of the examples for each operation is slow; if that program uses another protocol, import \`shell\` and write ${clientCommands}`,
   );
   return true;
 }

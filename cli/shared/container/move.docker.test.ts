@@ -57,7 +57,13 @@ cpSync(join(root, 'worlds/simulator/go/testing/durable'), join(project, 'durable
   recursive: true,
 });
 cpSync(join(root, 'examples/key-value'), project, { recursive: true });
-const keyValue = `command: 'node server.js', env: ({ port, dataDir }) => ({ PORT: port, DATA_DIR: dataDir }),
+const server = `command: 'node server.js', env: ({ port, dataDir }) => ({ PORT: port, DATA_DIR: dataDir }),`;
+const functions = `{
+  read: async ({ key }, { url }) => (await (await fetch(url + '/kv/' + key)).json()).value,
+  write: async ({ key, value }, { url }) =>
+    (await fetch(url + '/kv/' + key, { method: 'PUT', body: JSON.stringify({ value }) })).json(),
+}`;
+const keyValue = `${server}
   client: http({ read: 'GET /kv/{key} -> value', write: 'PUT /kv/{key} {"value": {value}}' }),`;
 const systems = {
   node: writeSystem('node', keyValue),
@@ -118,8 +124,11 @@ describe.skipIf(isRootUser())('on a Mac, without root,', () => {
     },
   );
 
-  it("a program runs in its system's image, which gets Node.js for dtest", async () => {
-    const system = writeSystem('imaged', `image: '${debianReference}', ${keyValue}`);
+  it.each([
+    ["a program runs in its system's image, which gets Node.js for dtest", keyValue],
+    ['so does a client of functions', `${server} client: ${functions},`],
+  ])('%s', async (_, fields) => {
+    const system = writeSystem('imaged', `image: '${debianReference}', ${fields}`);
     const { exitCode, all } = await startOnMac([
       'run',
       '--system',

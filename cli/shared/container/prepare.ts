@@ -6,7 +6,7 @@ import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { buildEach, listSimulatedPackages } from '../../../api/plan/program.ts';
-import { chooseImage, hasNativePrograms } from '../../../api/worlds/needs-linux.ts';
+import { chooseImage, needsNativeGuest } from '../../../api/worlds/needs-linux.ts';
 import { entryUrl } from '../../../core/entry-point.ts';
 import { UsageError } from '../../../core/failure.ts';
 import { getCacheDirectory } from '../../../core/host/platform.ts';
@@ -58,7 +58,7 @@ export async function prepareLinux(
   const packages = systems.flatMap(({ launch }) => listSimulatedPackages(launch));
   await buildEach(packages, (source) => createContainerBuild(source, arch), context.onNote);
   const processor = arch === 'amd64' ? processors.x64 : processors[arch as NodeJS.Architecture];
-  if (processor !== undefined && systems.some(hasNativePrograms) && needsCompiler(processor))
+  if (processor !== undefined && systems.some(needsNativeGuest) && needsCompiler(processor))
     await compileGuest(arch, context);
   return image;
 }

@@ -53,6 +53,23 @@ describe('a user-defined operation', () => {
     ],
     ['throws', write, fails(new Error('oh')), { phase: 'info', error: 'oh' }],
     ['throws', read, fails(new Error('oh')), { phase: 'fail', error: 'oh' }],
+    [
+      'has a mistake',
+      write,
+      () => JSON.parse('{') as unknown,
+      {
+        phase: 'info',
+        error: expect.stringMatching(
+          /^the client threw SyntaxError at function-client.test.ts\S*:\d+: /,
+        ) as string,
+      },
+    ],
+    [
+      'declares the outcome of its mistake',
+      write,
+      fails(new DefiniteFailure('unsent', { cause: new TypeError('no') })),
+      { phase: 'fail', error: 'unsent: no' },
+    ],
     ['throws a non-error', write, fails({ code: 5 }), { phase: 'info', error: '{"code":5}' }],
     [
       'returns bigints',

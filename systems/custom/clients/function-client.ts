@@ -1,16 +1,17 @@
 import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { Client } from '../../../core/system/system.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
-import { decodeArguments, encodeResult } from './bigint-values.ts';
+import { describeClientError } from '../../../core/history/client-errors.ts';
+import type { Json } from '../../../core/json.ts';
+import { type ClientFunctions, bindFunctions, findOwnFunction } from './client-functions.ts';
 import type { ClientOptions } from './client-options.ts';
 import { createDeadline, createOperationDeadline } from '../deadline.ts';
 import { type GuardedCall, runGuarded } from '../guarded.ts';
 import { KeyUse } from './key-use.ts';
 import { isDefiniteFailure } from '../../../core/history/definite-failure.ts';
-import { type ClientTarget, type OpenTarget, type Operations, isDataLoss } from '../operations.ts';
+import { type OpenTarget, type Operations, isDataLoss } from '../operations.ts';
 import {
   okOutcome,
-  hasResult,
   indeterminateOutcome,
   failOutcome,
   rejectedOutcome,
@@ -19,10 +20,8 @@ import {
 } from '../outcomes.ts';
 import { createExchangeRecorder } from '../raw-exchange.ts';
 import { probeConnection } from '../reachable.ts';
-import { RolledBack, createTransactionFunction } from '../transactions.ts';
-import { toClientCall } from './client-call.ts';
-
-type OperationFunction = (variables: unknown, node: ClientTarget<unknown>) => unknown;
+import { createTransactionFunction, isRolledBack } from '../transactions.ts';
+import { toClientName } from './client-call.ts';
 
 interface Connection {
   readonly opened: unknown;
@@ -31,25 +30,26 @@ interface Connection {
 
 /** The state of a client between operations. */
 interface ClientState {
-  readonly operations: Operations<unknown>;
+  readonly functions: ClientFunctions;
   readonly options: ClientOptions;
   connection: Connection | null;
   /** Whether the node has accepted a connection since the last error. */
   isReachable: boolean;
-  current: GuardedCall<unknown> | null;
+  current: GuardedCall<Json | undefined> | null;
 }
 
 /**
  * Runs the user's functions, which may throw anywhere or never return. Enforces their deadline, and
- * reports `ok` or `fail` only if that is certain.
+ * reports `ok` or `fail` only if that is certain. In the simulator, `functions` are their stand-ins.
  */
 export function createFunctionClient(
   operations: Operations<unknown>,
   options: ClientOptions,
   keyUse = new KeyUse(),
+  functions = bindFunctions(operations),
 ): Client {
   const state: ClientState = {
-    operations,
+    functions,
     options,
     connection: null,
     isReachable: false,
@@ -57,10 +57,9 @@ export function createFunctionClient(
   };
   return {
     async invoke(op) {
-      const { name, variables } = toClientCall(op);
-      const own = (operations as Readonly<Record<string, OperationFunction | undefined>>)[name];
-      const work = own ?? createTransactionFunction(operations, op);
-      if (work === undefined) return failOutcome('refused', `the client has no function ${name}`);
+      const own = findOwnFunction(operations, op);
+      if ((own ?? createTransactionFunction(operations, op)) === undefined)
+        return failOutcome('refused', `the client has no function ${toClientName(op.op)}`);
       // A transaction holds its locks until it is aborted, even one that only reads.
       using deadline =
         own === undefined
@@ -72,12 +71,13 @@ export function createFunctionClient(
       const { record, attachTo } = createExchangeRecorder();
       const connection = state.connection?.opened;
       const target = { ...createOpenTarget(options, signal), connection, record };
-      const given = { ...(decodeArguments(operations, variables) as object), key: variables.key };
-      state.current = runGuarded(signal, () =>
-        keyUse.observe(op.op, given, (args) => work.call(operations, args, target)),
+      state.current = runGuarded(
+        signal,
+        () => keyUse.observe(op.op, (onKeyRead) => functions.perform(op, target, onKeyRead)),
+        { network: options.transport?.virtualNetwork },
       );
       try {
-        return attachTo(interpretResult(operations, op, await state.current.result));
+        return attachTo(interpretResult(op, await state.current.result));
       } catch (error) {
         return attachTo(handleError(state, op, { error, isLate: signal.aborted }));
       } finally {
@@ -88,14 +88,14 @@ export function createFunctionClient(
   };
 }
 
-function interpretResult(operations: Operations<unknown>, op: Op, result: unknown): Outcome {
+function interpretResult(op: Op, result: Json | undefined): Outcome {
   if (isRejection(op, result)) return failOutcome('mismatch', 'its state does not allow it');
   const isIdentifier = op.op === 'generate' || op.op === 'acquire';
   if (isIdentifier && Number.isInteger(result) && !Number.isSafeInteger(result)) {
-    const error = `the client returned the number ${String(result)}, which is beyond 2^53 and may have been rounded; return a bigint or a string`;
+    const error = `the client returned the number ${Number(result)}, which is beyond 2^53 and may have been rounded; return a bigint or a string`;
     return indeterminateOutcome(op, 'unclear', error);
   }
-  return okOutcome(op, hasResult(op) ? encodeResult(operations, result) : undefined);
+  return okOutcome(op, result);
 }
 
 function createOpenTarget(
@@ -107,11 +107,11 @@ function createOpenTarget(
 
 /** Resolves with the reason why there is no connection, or null. No request has been sent yet. */
 async function connect(state: ClientState, signal: AbortSignal): Promise<string | null> {
-  const { operations, options } = state;
-  const { node } = options;
+  const { functions, options } = state;
+  const network = options.transport?.virtualNetwork;
   if (state.connection?.isBroken === true) void disconnect(state);
   if (!state.isReachable && options.asksAllNodes !== true) {
-    const problem = await probeConnection(node, signal);
+    const problem = await probeConnection(options.node, signal, { network });
     if (problem !== null) return problem;
     state.isReachable = true;
   }
@@ -125,16 +125,18 @@ async function connect(state: ClientState, signal: AbortSignal): Promise<string 
   let connection: Connection = { opened: undefined, isBroken: false };
   try {
     const open = async (): Promise<unknown> => {
-      const opened = await operations.open?.(createOpenTarget(options, signal));
-      if (signal.aborted) await operations.close?.(opened);
+      const opened = await functions.open(createOpenTarget(options, signal));
+      if (signal.aborted) await functions.close(opened);
+      signal.throwIfAborted();
       return opened;
     };
-    connection = { opened: await runGuarded(signal, open, onStray).result, isBroken: false };
+    const opened = await runGuarded(signal, open, { onStray, network }).result;
+    connection = { opened, isBroken: false };
     state.connection = connection;
     return null;
   } catch (error) {
     state.isReachable = false;
-    return `not connected: ${maskExternalText(formatError(error))}`;
+    return `not connected: ${describeError(error)}`;
   }
 }
 
@@ -147,23 +149,31 @@ function handleError(
   op: Op,
   { error, isLate }: { readonly error: unknown; readonly isLate: boolean },
 ): Outcome {
-  const message = maskExternalText(formatError(error));
+  const message = describeError(error);
   if (isDefiniteFailure(error)) return rejectedOutcome(op, message);
   if (isDataLoss(error)) return indeterminateOutcome(op, 'data-loss', message);
   // A late response could otherwise arrive during the next operation.
   void disconnect(state);
   state.isReachable = false;
-  if (error instanceof RolledBack) return failOutcome('refused', maskExternalText(error.message));
+  if (isRolledBack(error)) return failOutcome('refused', message);
   return indeterminateOutcome(op, isLate ? 'timeout' : 'unclear', message);
+}
+
+/** A client that declares the outcome has expected its error, whatever the cause is. */
+function describeError(error: unknown): string {
+  const isDeclared = isDefiniteFailure(error) || isDataLoss(error);
+  const own = isDeclared ? undefined : describeClientError(error);
+  return maskExternalText(own ?? formatError(error));
 }
 
 const closeMs = 2000;
 
 async function disconnect(state: ClientState): Promise<void> {
-  const { operations, options, connection } = state;
+  const { functions, options, connection } = state;
   state.connection = null;
-  if (connection === null || operations.close === undefined) return;
+  if (connection === null) return;
   using deadline = createDeadline(options.clock, closeMs);
-  const close = (): unknown => operations.close?.(connection.opened);
-  await runGuarded(deadline.signal, close).result.catch(() => undefined);
+  const close = (): unknown => functions.close(connection.opened);
+  const network = options.transport?.virtualNetwork;
+  await runGuarded(deadline.signal, close, { network }).result.catch(() => undefined);
 }

@@ -33,6 +33,7 @@ import { type Tls, explainConnectionError } from '../tls.ts';
 import { toClientCall } from './client-call.ts';
 import { openSocketChannel } from '../simulated/grpc-channel.ts';
 import { connectVirtually } from '../simulated/socket.ts';
+import { withTls } from '../simulated/tls.ts';
 
 export interface GrpcConnector {
   connect(options: ClientOptions): Client;
@@ -152,14 +153,15 @@ async function openChannel(
   { node, transport: { tls, virtualNetwork } = {} }: Pick<ClientOptions, 'node' | 'transport'>,
   signal: AbortSignal,
 ): Promise<GrpcChannel | string> {
-  if (virtualNetwork !== undefined)
-    return openSocketChannel(connectVirtually(virtualNetwork, node), service, node.address, signal);
+  if (virtualNetwork !== undefined) {
+    const connector = withTls(virtualNetwork, tls?.optionsFor(node).identity, ['h2']);
+    const origin = { scheme: tls === undefined ? 'http' : 'https', authority: node.address };
+    return openSocketChannel(connectVirtually(connector, node), service, origin, signal);
+  }
   // The library reports UNAVAILABLE whether or not it sent the request, so probe first.
-  const problem = await probeConnection(
-    node,
-    signal,
-    tls && { ...tls.optionsFor(node), ALPNProtocols: ['h2'] },
-  );
+  const problem = await probeConnection(node, signal, {
+    tls: tls && { ...tls.optionsFor(node), ALPNProtocols: ['h2'] },
+  });
   if (problem !== null) return problem;
   const stub = createStub(service, node, tls);
   return {

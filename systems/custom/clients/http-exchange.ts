@@ -1,8 +1,8 @@
 import { Agent, request } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
-import type { ConnectionOptions } from 'node:tls';
 import type { Address } from '../../../core/cluster/cluster.ts';
 import { ResponseTooLarge, maxResponseBytes } from '../response-limit.ts';
+import type { TlsConnection } from '../tls.ts';
 import type { Transport } from '../transport.ts';
 import { VirtualAgent } from '../simulated/http1.ts';
 import type { Reply } from './http-reply.ts';
@@ -33,7 +33,7 @@ export function createAgent(
 export function sendRequest(
   to: Address,
   { path, body, headers, contentType = 'application/json', method, agent, signal }: Exchange,
-  tls: ConnectionOptions | undefined,
+  tls: TlsConnection | undefined,
 ): Promise<Reply> {
   const content = body === undefined || contentType === null ? {} : { 'content-type': contentType };
   const isChunked = Object.keys(headers).some((name) => /^transfer-encoding$/i.test(name));
@@ -47,7 +47,7 @@ export function sendRequest(
     body,
     signal,
   };
-  if (agent instanceof VirtualAgent) return agent.send(to, outgoing);
+  if (agent instanceof VirtualAgent) return agent.send(to, outgoing, tls?.identity);
   return new Promise((resolve) => {
     let isSent = false;
     const fail = (error: unknown): void => {

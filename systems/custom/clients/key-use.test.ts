@@ -1,4 +1,7 @@
 import { expect, it } from 'vitest';
+import type { Op } from '../../../core/history/event.ts';
+import type { ClientTarget } from '../operations.ts';
+import { bindFunctions } from './client-functions.ts';
 import { http } from './http-requests.ts';
 import { KeyUse } from './key-use.ts';
 
@@ -20,13 +23,18 @@ it('a transaction has keys although its request has no {key}', () => {
 
 it('functions ignore keys until one of them reads its key', async () => {
   const use = new KeyUse();
-  const args = { key: '1', value: 2 };
   const ask = () => use.ignoresKeys(['read', 'write']);
-  await use.observe('read', args, () => Promise.reject(new Error('not ready'))).catch(() => null);
+  const call = (name: string, work: (args: { readonly value: number }) => unknown) => {
+    const op: Op = { op: name, key: 1, value: 2 };
+    return use.observe(name, (onKeyRead) =>
+      bindFunctions({ [name]: work }).perform(op, {} as ClientTarget<unknown>, onKeyRead),
+    );
+  };
+  await call('read', () => Promise.reject(new Error('not ready'))).catch(() => null);
   expect(ask()).toBeUndefined();
-  expect(await use.observe('read', args, (given) => (given as typeof args).value)).toBe(2);
+  expect(await call('read', ({ value }) => value)).toBe(2);
   expect(ask()).toBe(true);
-  await use.observe('write', args, (given) => JSON.stringify(given));
-  await use.observe('write', args, () => null);
+  await call('write', (args) => JSON.stringify(args));
+  await call('write', () => null);
   expect(ask()).toBe(false);
 });

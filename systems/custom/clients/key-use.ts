@@ -21,15 +21,12 @@ export class KeyUse {
   }
 
   /** Calls a user's function, and notes whether it reads `key` from its arguments before it returns. */
-  async observe(op: OpName, args: object, call: (args: object) => unknown): Promise<unknown> {
-    if (this.#usesKey.get(op) === true) return call(args);
-    const watched = new Proxy(args, {
-      get: (target, name) => {
-        if (name === 'key') this.#record(op, true);
-        return Reflect.get(target, name) as unknown;
-      },
-    });
-    const result = await call(watched);
+  async observe<Result>(
+    op: OpName,
+    call: (onKeyRead?: () => void) => Promise<Result>,
+  ): Promise<Result> {
+    if (this.#usesKey.get(op) === true) return call();
+    const result = await call(() => this.#record(op, true));
     this.#record(op, false);
     return result;
   }

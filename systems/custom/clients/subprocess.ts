@@ -1,9 +1,9 @@
-import { StringDecoder } from 'node:string_decoder';
 import { execa } from 'execa';
 import type { JsonObject } from '../../../core/json.ts';
 import type { JsonCodec } from './json-codec.ts';
 import { formatError } from '../outcomes.ts';
-import { ResponseTooLarge, maxResponseBytes } from '../response-limit.ts';
+import { createLineReader } from './line-reader.ts';
+import { ResponseTooLarge } from '../response-limit.ts';
 import { killAfterExit } from '../../../core/host/watchdog.ts';
 
 /**
@@ -142,27 +142,6 @@ export function startSubprocess(
     isFree: () => gone === null && waiting.size === 0,
     isStarting: () => gone === null && waiting.size === count && count < maxRequestsWhileStarting,
     end: () => child.kill(),
-  };
-}
-
-/** Returns a function that takes the parts of a stream. It drops a line that exceeds the limit. */
-function createLineReader(
-  onLine: (line: string) => void,
-  onOverflow: () => void,
-): (bytes: Uint8Array) => void {
-  const decoder = new StringDecoder();
-  let line = '';
-  return (bytes) => {
-    const [first = '', ...others] = decoder.write(bytes).split('\n');
-    line += first;
-    if (line.length > maxResponseBytes) {
-      line = '';
-      onOverflow();
-    }
-    for (const next of others) {
-      onLine(line.trimEnd());
-      line = next;
-    }
   };
 }
 

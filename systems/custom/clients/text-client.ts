@@ -67,7 +67,7 @@ export function createTextClient(
       }
       const reply =
         client.protocol === 'shell'
-          ? await runClient(text, directory, signal)
+          ? await runClient(text, directory, signal, options.transport)
           : await exchangeLine(sent, options, greeting);
       const response = reply.kind === 'answer' ? { response: formatResponse(reply) } : {};
       return attachExchange(classifyReply(reply, sent), { request: text, ...response });
@@ -107,6 +107,7 @@ export function createTextQuery({ protocol, options }: TextClient, directory: st
         substitute(request, { host: node.host, port: node.port }),
         directory,
         signal,
+        transport,
       );
     }
     if (reply.kind !== 'answer') throw new Error(explainConnectionError(reply.error));

@@ -93,7 +93,7 @@ export function defineNemesis(definition: NemesisDefinition): Nemesis {
       // `dtest clean` heals a fault that another process injected.
       const injection = injections.get(fault) ?? createInjection(fault, uses);
       const action = async (): Promise<JsonObject> => {
-        const calling = callHook(heal ?? (() => undefined), { hook: 'heal', injection, cluster });
+        const calling = callHook(heal, { hook: 'heal', injection, cluster });
         await Promise.allSettled([calling]);
         const undone = await injection.changes.undo(cluster);
         return { ...(await calling), ...undone, ...injection.changes.takeTally() };
@@ -245,9 +245,10 @@ interface HookOptions {
 }
 
 async function callHook(
-  work: (context: NemesisContext) => unknown,
+  work: NemesisDefinition['heal'],
   { hook, injection, cluster, signal }: HookOptions,
 ): Promise<JsonObject> {
+  if (work === undefined) return {};
   const name = `${injection.fault.kind}.${hook}`;
   const timeoutMs = getHookTimeoutMs(cluster);
   const ended = new AbortController();
@@ -258,7 +259,9 @@ async function callHook(
   signal?.addEventListener('abort', interrupt);
   try {
     // `bindNemesis` has added the system.
-    return await new HookCall(injection, cluster as DescribedCluster, ended.signal).run(work);
+    const described = cluster as DescribedCluster;
+    const placed = described.placeHook?.(hook, work) ?? work;
+    return await new HookCall(injection, described, ended.signal).run(placed);
   } catch (cause) {
     throw new Error(`\`${name}\` failed: ${messageOf(cause)}`, { cause });
   } finally {

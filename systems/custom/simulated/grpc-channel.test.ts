@@ -26,7 +26,8 @@ it.each([
   const socket = connect({ host: '127.0.0.1', port: await listen(server) });
   using _socket = { [Symbol.dispose]: () => void socket.destroy() };
   const { signal } = new AbortController();
-  const channel = (await openSocketChannel(socket, service, 'node', signal)) as GrpcChannel;
+  const origin = { scheme: 'http', authority: 'node' };
+  const channel = (await openSocketChannel(socket, service, origin, signal)) as GrpcChannel;
   const result = await channel.call({ method: 'ListRows', message: {}, metadata: {} }, signal);
   expect({ result }).toMatchObject({ result: expected as unknown });
 });

@@ -8,7 +8,7 @@ import {
   findMethod,
 } from '../clients/grpc-service.ts';
 import { grpcStatusNames } from '../clients/grpc-status.ts';
-import { formatError } from '../outcomes.ts';
+import { explainConnectionError } from '../tls.ts';
 import { Http2Connection } from './http2.ts';
 
 /** A flag for compression, and the length (grpc, `doc/PROTOCOL-HTTP2.md`). */
@@ -18,14 +18,14 @@ const prefixBytes = 5;
 export async function openSocketChannel(
   socket: Socket,
   service: GrpcService,
-  authority: string,
+  { scheme, authority }: Readonly<Record<'scheme' | 'authority', string>>,
   connecting: AbortSignal,
 ): Promise<GrpcChannel | string> {
   try {
     await once(socket, 'connect', { signal: connecting });
   } catch (error) {
     socket.destroy();
-    return formatError(error);
+    return explainConnectionError(error);
   }
   const connection = new Http2Connection(socket);
   return {
@@ -38,7 +38,7 @@ export async function openSocketChannel(
       ) as MethodDescriptor;
       const common = {
         ':method': 'POST',
-        ':scheme': 'http',
+        ':scheme': scheme,
         ':path': path,
         ':authority': authority,
         'content-type': 'application/grpc',

@@ -1,13 +1,19 @@
-// A hook of a simulated system may wait only for `node.request`. Anything else happens in real
-// time, which virtual time would overtake, and a real socket would reach a port of this machine.
+// A hook that runs in dtest's own process may wait only for the simulation, as `node.request` does.
+// Anything else happens in real time, which virtual time would overtake, and a real socket would
+// reach a port of this machine.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
 import type { VirtualNetwork } from '../../../core/simulation/virtual-network.ts';
 
-interface HookCall {
+/** Where a hook runs, and until when. */
+export interface SimulatedHook {
   readonly network: VirtualNetwork;
+  readonly signal: AbortSignal;
+}
+
+interface HookCall extends SimulatedHook {
   readonly name: string;
   readonly onRefusal: (error: Error) => void;
   pendingRequests: number;
@@ -19,20 +25,25 @@ let isWatchingSockets = false;
 
 /** Runs a hook, and by default ends the run without a verdict if it depends on the real world. */
 export async function runSimulatedHook(
-  network: VirtualNetwork,
+  { network, signal }: SimulatedHook,
   name: string,
   hook: () => unknown,
   onRefusal = (error: Error): void => network.abort(error),
 ): Promise<unknown> {
   if (!isWatchingSockets) subscribe('net.client.socket', refuseSocket);
   isWatchingSockets = true;
-  const call = { network, name, onRefusal, pendingRequests: 0, isOver: false };
+  const call = { network, signal, name, onRefusal, pendingRequests: 0, isOver: false };
   checkSoon(call);
   try {
     return await calls.run(call, hook);
   } finally {
     call.isOver = true;
   }
+}
+
+/** Returns undefined unless the caller is part of a hook for simulated nodes. */
+export function getSimulatedHook(): SimulatedHook | undefined {
+  return calls.getStore();
 }
 
 /** Notes that the current hook, if there is one, has a reason to wait. */
@@ -66,7 +77,7 @@ function refuseSocket(message: unknown): void {
 function refuse({ name, onRefusal }: HookCall): void {
   onRefusal(
     new UnsupportedUse(
-      `the function \`${name}\` needs a real socket, timer or file, but simulated nodes exist only in virtual time; send its requests with node.request(…), or use --world local`,
+      `the function \`${name}\` needs a real socket, timer or file, but simulated nodes exist only in virtual time; send its requests with node.request(…), write the client as functions too, or use --world local`,
     ),
   );
 }

@@ -3,12 +3,15 @@ import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { type Address, formatAddress } from '../../../core/cluster/cluster.ts';
 import type {
   ConnectionEvents,
+  Connector,
   VirtualConnection,
   VirtualNetwork,
 } from '../../../core/simulation/virtual-network.ts';
 import type { Reply } from '../clients/http-reply.ts';
 import { ResponseReader } from './http1-response.ts';
+import type { TlsIdentity } from '../tls-identity.ts';
 import { createSocketError, resolveHost } from './socket.ts';
+import { withTls } from './tls.ts';
 
 interface Request {
   readonly method: string;
@@ -27,12 +30,12 @@ export class VirtualAgent {
     this.#network = network;
   }
 
-  send(to: Address, request: Request): Promise<Reply> {
+  send(to: Address, request: Request, tls?: TlsIdentity): Promise<Reply> {
     const { signal } = request;
     if (signal.aborted) return Promise.resolve({ kind: 'unsent', error: signal.reason as unknown });
     let connection = this.#connections.findLast((each) => each.isIdleFor(to));
     if (connection === undefined) {
-      connection = new Connection(this.#network, to);
+      connection = new Connection(withTls(this.#network, tls), to);
       this.#connections = [
         ...this.#connections.filter(({ state }) => state !== 'closed'),
         connection,
@@ -62,7 +65,7 @@ class Connection implements ConnectionEvents {
   readonly #abort = (): void => this.fail(this.#pending?.signal.reason);
   #pending: Pending | undefined;
 
-  constructor(network: VirtualNetwork, to: Address) {
+  constructor(network: Connector, to: Address) {
     this.#to = to;
     this.#socket = network.connect(resolveHost(to), to.port, this);
   }
@@ -112,8 +115,8 @@ class Connection implements ConnectionEvents {
     this.data(null);
   }
 
-  error(code: string): void {
-    this.fail(createSocketError(code, this.state === 'connecting' ? this.#to : undefined));
+  error(code: string, message?: string): void {
+    this.fail(createSocketError(code, this.state === 'connecting' ? this.#to : undefined, message));
   }
 
   /** Closes the connection, and ends its request if it has one. */

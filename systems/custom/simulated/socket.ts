@@ -1,13 +1,10 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { type Address, formatAddress } from '../../../core/cluster/cluster.ts';
-import type {
-  VirtualConnection,
-  VirtualNetwork,
-} from '../../../core/simulation/virtual-network.ts';
+import type { Connector, VirtualConnection } from '../../../core/simulation/virtual-network.ts';
 
 /** Like `net.connect`, with the members that `node:http` and dtest's clients use. */
-export function connectVirtually(network: VirtualNetwork, to: Address): Socket {
+export function connectVirtually(network: Connector, to: Address): Socket {
   return new VirtualSocket(network, to) as Duplex as Socket;
 }
 
@@ -16,8 +13,11 @@ export function resolveHost({ host }: Address): string {
 }
 
 /** Creates the error of a real socket that was connecting to an address, or else reading. */
-export function createSocketError(code: string, connectingTo: Address | undefined): Error {
-  const message = connectingTo ? `connect ${code} ${formatAddress(connectingTo)}` : `read ${code}`;
+export function createSocketError(
+  code: string,
+  connectingTo: Address | undefined,
+  message = connectingTo ? `connect ${code} ${formatAddress(connectingTo)}` : `read ${code}`,
+): Error {
   return Object.assign(new Error(message), { code });
 }
 
@@ -26,7 +26,7 @@ class VirtualSocket extends Duplex {
   connecting = true;
   readonly #connection: VirtualConnection;
 
-  constructor(network: VirtualNetwork, to: Address) {
+  constructor(network: Connector, to: Address) {
     super({ allowHalfOpen: false });
     this.#connection = network.connect(resolveHost(to), to.port, {
       open: () => {
@@ -38,7 +38,8 @@ class VirtualSocket extends Duplex {
         this.push(null);
         this.read(0);
       },
-      error: (code) => void this.destroy(createSocketError(code, this.connecting ? to : undefined)),
+      error: (code, message) =>
+        void this.destroy(createSocketError(code, this.connecting ? to : undefined, message)),
     });
   }
 

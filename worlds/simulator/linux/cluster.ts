@@ -85,6 +85,7 @@ export async function startLinuxCluster(
         if (conditions.isStartSaved === true) for (const machine of machines) machine.saveFiles();
       },
       listRealFiles: () => created.listRealFiles(),
+      getClientLog: () => created.clientLog.getTail(),
       listEvents: () => created.recentEvents.list(),
       setExtraDelay: network.setExtraDelay,
       haveCommunicated: created.haveCommunicated,

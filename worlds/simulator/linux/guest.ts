@@ -76,7 +76,7 @@ export interface Guests {
   readonly facts: Cluster['facts'];
   /** The facts that are known only after the run. */
   readonly collectFacts?: () => Cluster['facts'];
-  /** That of a `program()` client. */
-  readonly client?: Guest | undefined;
+  /** Creates the guest of the clients' processes: of the Go client that dtest has built, or of any other program. Absent if there are no clients. */
+  readonly createClientGuest?: ((kind: 'built' | 'other') => Guest) | undefined;
   getGuest(id: NodeId): Guest;
 }

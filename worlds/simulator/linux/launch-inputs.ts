@@ -25,6 +25,24 @@ export class LaunchInputs {
     };
   }
 
+  /** Like `watch`, for the clients' machine. Its commands follow from the run, and may be thousands. */
+  watchClient(guest: Guest): Guest {
+    return {
+      ...guest,
+      start: (options) => {
+        this.addNew(options.environment);
+        return guest.start(options);
+      },
+    };
+  }
+
+  /** Adds the inputs that have not had these values yet. */
+  addNew(inputs: Readonly<Record<string, string>>): void {
+    const isNew = ([name, value]: [string, string]): boolean =>
+      this.#values.get(name)?.includes(maskSecrets(value)) !== true;
+    this.add(Object.fromEntries(Object.entries(inputs).filter(isNew)));
+  }
+
   add(inputs: Readonly<Record<string, string>>): void {
     for (const [name, value] of Object.entries(inputs))
       this.#values.set(name, [...(this.#values.get(name) ?? []), maskSecrets(value)]);

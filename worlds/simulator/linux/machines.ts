@@ -6,7 +6,7 @@ import type { Rng } from '../../../core/math/rng.ts';
 import type { Settings } from '../../../core/options/settings.ts';
 import type { Launch, NodeConfig } from '../../../core/system/system.ts';
 import type { Simulation } from '../virtual-time.ts';
-import { createClientPrograms } from './client-programs.ts';
+import { createClientMachine } from './client-programs.ts';
 import { ContentStore } from './files/content.ts';
 import type { FileSystem } from './files/file-system.ts';
 import { installText, virtualPaths } from './files/initial-files.ts';
@@ -14,10 +14,10 @@ import type { Guests, Invocation } from './guest.ts';
 import { Launcher } from './launcher.ts';
 import { clientIp, configureNodes, formatHosts, getNodeIp } from './layout.ts';
 import { LinuxMachine, type LinuxMachineOptions } from './machine.ts';
-import { createClientNetwork } from './network/client-network.ts';
 import { IpHost, type IpNetwork } from './network/ip.ts';
 import { loopback } from './network/socket-address.ts';
 import { sameData } from '../../../core/collections/same-data.ts';
+import { NodeLog } from './node-log.ts';
 import { RecentEvents } from './recent-events.ts';
 import { includesData } from '../../local/data-files.ts';
 import { type NodeEvent, createMessageNamer, nameSize } from './node-event.ts';
@@ -40,6 +40,7 @@ export interface MachinesOptions
 export interface LinuxMachines extends Disposable {
   readonly machines: readonly LinuxMachine[];
   readonly recentEvents: RecentEvents;
+  readonly clientLog: NodeLog;
   /** Returns a checksum of every byte that was sent or printed so far, with its time. */
   getChecksum(): string;
   listRealFiles(): readonly string[];
@@ -85,12 +86,10 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
   const clients = {
     host: new IpHost(network, null, clientIp, rng.split('clients')),
     rng: rng.split('client programs'),
+    createClientGuest: guests.createClientGuest,
   };
-  const virtualNetwork = {
-    ...createClientNetwork(clients.host),
-    startProgram:
-      guests.client && createClientPrograms({ ...common, ...clients, guest: guests.client }),
-  };
+  const clientLog = new NodeLog(time);
+  const virtualNetwork = createClientMachine({ ...common, ...clients }, clientLog);
   const recentEvents = new RecentEvents();
   const machines: readonly LinuxMachine[] = configs.map((config, index) => {
     const { id } = config;
@@ -123,6 +122,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
   return {
     machines,
     recentEvents,
+    clientLog,
     getChecksum: () => checksum.toString(16).padStart(8, '0'),
     haveCommunicated: (one, other) => hasSent(one, other) || hasSent(other, one),
     listRealFiles: () => [...store.originalPaths],

@@ -10,7 +10,9 @@ import type { IpHost } from './ip.ts';
 import { TcpSocket } from './tcp.ts';
 
 /** Lets dtest's clients connect from a machine of the simulated network. */
-export function createClientNetwork(host: IpHost): VirtualNetwork {
+export function createClientNetwork(
+  host: IpHost,
+): Omit<VirtualNetwork, 'startProgram' | 'logClientLine'> {
   const { time } = host.network;
   let lastUniqueNumber = 0;
   return {
