@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
+import type { PoolSize } from '../api/threads/paying-threads.ts';
 import {
-  type PoolSize,
   type ThreadEnding,
   type ThreadReply,
   createThreadPool,

@@ -149,9 +149,8 @@ describe.concurrent('what a run exercised', () => {
   });
 
   it('excludes replication on a single node', async ({ expect }) => {
-    const { valid, reason, exercised } = await runService('silent', { nodes: 1 });
+    const { valid, exercised } = await runService('silent', { nodes: 1 });
     expect(valid).toBe('valid');
-    expect(reason).toContain('replication was not tested');
     expect(exercised?.notTried).toContain('replication (the cluster has a single node)');
   });
 

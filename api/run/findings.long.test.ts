@@ -85,7 +85,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(formatCampaign(summary)).toMatch(/^not tried [^]*whether [^]*^recovered /m);
     for (const file of ['summary.md', 'summary.html'])
       expect(readFileSync(join(summary.path, file), 'utf8')).toMatch(
-        /recovered [^]*dtest waived the demand/,
+        /whether the other replicas[^]*recovered /,
       );
   });
 

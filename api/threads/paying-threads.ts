@@ -7,6 +7,11 @@ const minWorkMs = 7000;
 /** A run of a bundled system takes about twice as long. This lets a long search begin on all cores. */
 const minTaskMs = 50;
 
+/** A fixed number of threads, or as many as will pay, up to `max`. `expectedTasks` is absent if it is unknown. */
+export type PoolSize =
+  | number
+  | { readonly max: number; readonly expectedTasks?: number | undefined };
+
 /** What a pool knows of its work. */
 export interface ThreadLoad {
   /** The threads that have had a task. */

@@ -4,7 +4,7 @@ import type { Worker, WorkerOptions } from 'node:worker_threads';
 import { channel } from '../../core/concurrent/channel.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { listBuilds } from '../../worlds/simulator/go/build.ts';
-import { countPayingThreads } from './paying-threads.ts';
+import { type PoolSize, countPayingThreads } from './paying-threads.ts';
 import { watchTimeBudget } from './time-budget.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
@@ -44,11 +44,6 @@ export interface ThreadPool<Task, Response> extends Thread<Task, Response> {
   /** Resolves when it has this size, which may be never. */
   readonly waitForSize: (size: number) => Promise<void>;
 }
-
-/** A fixed number of threads, or as many as will pay, up to `max`. `expectedTasks` is absent if it is unknown. */
-export type PoolSize =
-  | number
-  | { readonly max: number; readonly expectedTasks?: number | undefined };
 
 /** CPU time limit per run. A simulated minute normally takes less than a second. */
 const deadlineMs = 120_000;
