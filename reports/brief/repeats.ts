@@ -6,7 +6,7 @@ const minWords = 5;
 
 /** The title of a bug has `N` in place of each number. */
 function normalize(word: string): string {
-  return word.replaceAll(/\d+(?:\.\d+)?/gu, 'N').replace(/[.,:;]+$/u, '');
+  return word.replaceAll(/\d+(?:\.\d+)?/gu, 'N').replaceAll(/"|[.,:;]+$/gu, '');
 }
 
 function listPhrases(words: readonly string[]): string[] {

@@ -54,7 +54,9 @@ export function formatBriefRun(
     ...listNoticeBlocks(run, explanation?.mainNotes ?? []),
     ...additions,
     ...listScopeBlocks(run),
-    ...(isInvalid ? [] : [spacing, ...listMetricBlocks(run), spacing]),
+    ...(isInvalid
+      ? []
+      : [{ ...spacing, weight: weights.advice }, ...listMetricBlocks(run), spacing]),
     createDetailRow('node data', run.dataPath ?? ''),
     createLiteralRow('report', `${run.path}/report.html`),
     createNextRow(next),

@@ -11,13 +11,13 @@ import { createNote } from './rows.ts';
 /** The rest of a screen belongs to the headline, the cause and the next command. */
 const maxStepLines = 10;
 const maxLogLines = 4;
+const maxDetails = 2;
 const maxStepLength = 200;
 const maxQuoteLength = 100;
 
 /** Creates the block of steps. `headline` is what the reader has already been told. */
 export function createStepBlock({ steps }: Explanation, headline: string): Block {
-  // The messages between nodes need more room than a terminal has.
-  const told = steps.filter(({ kind, isBlamed }) => kind !== 'trace' || isBlamed === true);
+  const told = steps.filter(fitsTerminal);
   const shortened = told.map((step) => shortenStep(step, headline));
   const ranked = rankSteps(shortened);
   const forms = ranked.map((_, cut): Lines => {
@@ -29,6 +29,12 @@ export function createStepBlock({ steps }: Explanation, headline: string): Block
   });
   const fitting = forms.filter(({ length }) => length <= maxStepLines);
   return { forms: fitting.length > 0 ? fitting : forms.slice(-1), weight: weights.evidence };
+}
+
+/** The messages between nodes and the tables of their states need more room than a terminal has. */
+function fitsTerminal({ kind, isBlamed, details = [] }: ExplainedStep): boolean {
+  if (isBlamed === true) return true;
+  return kind !== 'trace' && (kind !== 'observation' || details.length <= maxDetails);
 }
 
 /** The operations that the headline names come first, and would leave no room for the fault behind them. */
@@ -61,7 +67,7 @@ function shortenStep(whole: ExplainedStep, headline: string): ExplainedStep {
     // A crash ends with the stack of its thread, and the beginning of that names the user's code.
     log: selectLogLines(lines, limit),
     // Other details are about how an operation was handled, but these are what the step has to say.
-    ...(step.kind === 'observation' && { details: details.slice(0, 2).map(quote) }),
+    ...(step.kind === 'observation' && { details: details.slice(0, maxDetails).map(quote) }),
     ...(step.rank === 0 && exchange && { raw: exchange }),
   };
 }
