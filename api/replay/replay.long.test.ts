@@ -147,7 +147,13 @@ describe('the replay of a history file', () => {
   const grudge = '[:isolated {"n3" #{"n1" "n2"}, "n1" #{"n3"}, "n2" #{"n3"}}]';
   // Process 5 reads from the isolated node, long after the others have overwritten its value.
   const parts = [traffic(100), nemesis('start', grudge), traffic(200), traffic(300), traffic(400)];
-  const end = [format(5, 'read', 'nil'), traffic(500), nemesis('stop', 'nil'), traffic(600)];
+  const end = [
+    format(5, 'read', 'nil'),
+    traffic(500),
+    nemesis('stop', 'nil'),
+    traffic(600),
+    format(0, 'read', 'nil'),
+  ];
   const file = write('jepsen.log', [...parts, ...end].join(''));
   interface Replayed {
     valid: string;
