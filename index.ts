@@ -65,6 +65,7 @@ export {
   type Variables,
   defineSystem,
 } from './systems/custom/definition.ts';
+export type { ApiDefinition } from './systems/custom/api/definition.ts';
 export type {
   BodyPattern,
   ResponseRule as Condition,

@@ -6,8 +6,9 @@ import { type Cause, type CauseViolation, describeCause } from '../core/verdict/
 import { findCauseCall } from './links/calls.ts';
 import { Recording } from './links/recording.ts';
 import { type LinkedViolation, listLinkedViolations } from './links/violations.ts';
+import { findReproduction } from './reproduction.ts';
 import { type Records, type Scene, createScene } from './scene.ts';
-import { classifyFailure, isCustom } from './failure-kind.ts';
+import { classifyFailure, hasOwnRule } from './failure-kind.ts';
 
 /**
  * Lists one cause for each distinct violation, the earliest first. Returns undefined unless the verdict
@@ -21,10 +22,12 @@ export function findCauses(records: Records): Cause[] | undefined {
     const recording = new Recording(scene);
     const causes = listLinkedViolations(scene, recording).map((each): Cause => {
       const call = findCauseCall(each, recording);
+      const reproduction = findReproduction(each.scene.part);
       return {
         violation: describeViolation(each),
         link: each.link,
         ...(call && { calls: [call] }),
+        ...(reproduction && each.finding === undefined && { reproduction }),
       };
     });
     const alike = Map.groupBy(
@@ -67,7 +70,7 @@ function describeViolation(violation: LinkedViolation): CauseViolation {
 
 function isRule({ finding, scene: { part, violation } }: LinkedViolation): boolean {
   if (finding !== undefined) return finding.kind === 'anomaly';
-  return violation.kind === 'invariant' || isCustom(part) || part.checker === 'log-patterns';
+  return violation.kind === 'invariant' || hasOwnRule(part) || part.checker === 'log-patterns';
 }
 
 /** A witness has the same name for everything that it cannot prove to be one of the standard anomalies. */

@@ -54,12 +54,17 @@ interface Classification {
 
 /** Each reader handles one form of evidence, and returns null for others. */
 function classifyEvidence(verdict: Verdict): Classification {
-  if (isCustom(verdict)) return { what: `: ${nameRule(verdict)}`, atNs: null };
+  if (hasOwnRule(verdict)) return { what: `: ${nameRule(verdict)}`, atNs: null };
   for (const reader of [findInvariantViolation, violationIn, anomalyIn, findingIn]) {
     const found = reader(verdict, verdict.details ?? {});
     if (found !== null) return found;
   }
   return { what: `: ${classifyReason(verdict.summary)}`, atNs: null };
+}
+
+/** Whether a verdict says itself which failures are alike. */
+export function hasOwnRule(verdict: Verdict): boolean {
+  return isCustom(verdict) || typeof verdict.details?.rule === 'string';
 }
 
 export function isCustom({ details }: Verdict): boolean {

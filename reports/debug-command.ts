@@ -1,3 +1,4 @@
+import { apiWorkloadName } from '../core/api/description.ts';
 import { type Operation, findRespondingNode } from '../core/history/history.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
 import type { Run } from '../core/run/run.ts';
@@ -40,7 +41,8 @@ export function formatDebugCommand(run: Run & WithDebugMoment): string | null {
 /** Returns a moment such as `n2@1.5s`, just before the first thing that is known to have gone wrong. */
 export function findDebugMoment(run: Run): string | undefined {
   const scene = getNodeKind(run.plan) === 'program' ? createScene(run) : null;
-  if (scene === null) return undefined;
+  // The workload `api` knows the requests behind a violation, but no moment.
+  if (scene === null || run.plan.workload === apiWorkloadName) return undefined;
   const { first, recording } = findLinks(scene);
   const call = findCallOfCause(first, recording);
   if (call !== undefined) return formatMoment(call.node, call.timeNs - leadNs);

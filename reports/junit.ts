@@ -34,7 +34,8 @@ const firstHarnessCode = 254;
 
 export function renderRunJunit(run: Run, outcome: Outcome = run.results): string {
   const { plan, results } = run;
-  const { settings, faults, conditions: _, operations: __, seed, roles, geography, ...rest } = plan;
+  const { conditions: _, operations: __, script: ___, ...shown } = plan;
+  const { settings, faults, seed, roles, geography, ...rest } = shown;
   const named = Object.entries(settings).map(([name, value]) => [`settings.${name}`, value]);
   return junitDocument({
     name: run.name,

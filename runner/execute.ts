@@ -1,3 +1,5 @@
+import { apiWorkloadName } from '../core/api/description.ts';
+import { runApiPhases } from './api/phases.ts';
 import { getSimulatorLimits } from '../core/simulation/simulator-limits.ts';
 import { compareStates } from './phases/catch-up.ts';
 import { type FailedStart, type Start, checkStart } from './phases/start-check.ts';
@@ -104,6 +106,7 @@ async function runPhases(
 const terminationGraceMs = 2500;
 
 async function runRecordedPhases(run: Recording): Promise<Execution> {
+  if (run.test.plan.workload === apiWorkloadName) return runApiPhases(run);
   const main = await runMainPhase(run);
   const aftermath = await recoverFromFaults(run, main);
   const catchUp = isAtStandstill(aftermath) ? unfinished : await compareStates(run);

@@ -1,3 +1,5 @@
+import type { ApiDescription } from '../core/api/description.ts';
+import type { Transcript } from '../core/api/script.ts';
 import type { Address, Cluster, DisruptionBudget, Thrown } from '../core/cluster/cluster.ts';
 import { type History, historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
@@ -43,7 +45,7 @@ export interface Execution extends Measurements {
   /** The nodes to which clients are bound. Absent if the clients choose the nodes themselves. */
   readonly clientNodes?: readonly NodeId[] | undefined;
   /** When dtest held clients back. Absent if the main phase was not recorded to its end. */
-  readonly holds?: MainPhase['holds'];
+  readonly holds?: MainPhase['holds'] | undefined;
   /** How often Kubernetes restarted a container of a node. */
   readonly kubeletRestarts?: number | undefined;
   readonly disruptionBudgets?: readonly DisruptionBudget[] | undefined;
@@ -83,10 +85,15 @@ export interface Execution extends Measurements {
   readonly originNs?: number;
   /** What the machines of simulated programs have done, on the world's clock. */
   readonly machineEvents?: readonly TimedEvent[] | undefined;
+  /** What the workload `api` has seen. It has a description unless the plan listed its steps. */
+  readonly api?: {
+    readonly transcript: Transcript;
+    readonly description: ApiDescription | undefined;
+  };
 }
 
 interface PhaseResults {
-  readonly main: MainPhase;
+  readonly main: Pick<MainPhase, 'mainEndNs' | 'unissued'> & Partial<MainPhase>;
   readonly aftermath: Aftermath;
   readonly catchUp: PhaseOutcome;
   readonly measurements: Measurements;

@@ -22,7 +22,7 @@ export interface SessionTest extends Pick<Test, 'system' | 'world' | 'clock' | '
 }
 
 /** What the world must prepare for the command. */
-export type SessionNeeds = FaultNeeds & Pick<WorldOptions, 'directClients'>;
+export type SessionNeeds = FaultNeeds & Pick<WorldOptions, 'directClients' | 'isIsolated'>;
 
 export type SessionListener = Omit<RunListener, 'onProgress'> &
   Pick<WorldOptions, 'onControlLost' | 'onInvariantViolation'> & {

@@ -123,7 +123,7 @@ describe('finalState', () => {
 
 describe('a workload definition', () => {
   it.each(Object.values(workloads))('may have the fields of the bundled $name', (workload) => {
-    const { dialect: _dialect, checkerSpec: _spec, ...fields } = workload;
+    const { dialect: _dialect, checkerSpec: _spec, hasCustomGenerator: _, ...fields } = workload;
     const context = () => ({ timeNs: 0, free: [0], workers: 2, rng: rngOf(1) });
     const [own, copy] = [workload, createCustomWorkload(fields)].map((each) => {
       const next = each.generator(options).next(context());

@@ -1,4 +1,5 @@
 import type { Workload } from '../core/workload/workload.ts';
+import { api } from './api.ts';
 import { append } from './append.ts';
 import { bank } from './bank.ts';
 import { counter } from './counter.ts';
@@ -46,5 +47,6 @@ export const workloads: Readonly<Record<string, Workload>> = {
   [kvCas.name]: kvCas,
   [kvScan.name]: kvScan,
   [kvTxn.name]: kvTxn,
+  api,
   leader,
 };

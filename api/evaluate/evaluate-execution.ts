@@ -1,3 +1,4 @@
+import { examineApi } from './api/examine.ts';
 import type { NodeLog } from '../../checkers/log-patterns.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
@@ -26,12 +27,14 @@ export async function evaluateExecution(
   { parts, checker, readLogs, areLogsSaved, ...context }: EvaluationContext,
 ): Promise<Results> {
   const { workload, system } = parts;
-  const results = await evaluateRun(plan, execution, checker, {
+  const examined = await examineApi(plan, execution, { parts, signal: context.signal });
+  const decided = examined === undefined ? checker : { ...checker, check: () => examined.verdict };
+  const results = await evaluateRun(plan, execution, decided, {
     ...context,
     system,
     workload,
     logs: readLogs(),
-    unsupported: listUnsupported(plan, parts, execution.facts),
+    unsupported: [...(examined?.record ?? []), ...listUnsupported(plan, parts, execution.facts)],
     nemeses: new Map(Object.entries(getNemeses(system))),
     hasNoLeader: system.traits?.hasNoLeader,
   });

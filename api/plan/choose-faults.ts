@@ -1,3 +1,5 @@
+import { apiWorkloadName } from '../../core/api/description.ts';
+import { chooseApiFaults, planApiFaults } from './api-plan.ts';
 import { intensities } from '../../core/faults/nemesis.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import { countMinority, listFailoverRoles } from '../../core/system/roles.ts';
@@ -126,6 +128,7 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
       ...(fullRestart && { fullRestart }),
     };
   }
+  if (parts.workload.name === apiWorkloadName) return draftApiFaults(options, context, scope);
   const nemesis = options.nemesis?.trim() === 'default' ? undefined : options.nemesis;
   // Maelstrom's exercises assume that nodes never crash.
   const usesTopology =
@@ -143,6 +146,20 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
     swarm !== null && isAllFaults(nemesis) ? drawFaults(named, nemesis ?? '', swarm, scope) : named;
   if (kinds.length > 0) assertMajorityRemains(scope);
   return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, context)) };
+}
+
+function draftApiFaults(
+  { nemesis, swarm = 'off' }: FaultOptions,
+  context: FaultPlanContext,
+  scope: NemesisScope,
+): FaultDraft {
+  const { system } = context.parts;
+  const chosen = chooseApiFaults(
+    { nemesis, system, isSwarm: swarm !== 'off', seed: context.seed },
+    scope,
+  );
+  const kinds = mergeChoices(chosen);
+  return { nemesis: nameFaults(kinds, scope), faults: planApiFaults(kinds, context) };
 }
 
 /** A swarm may add variants that a fault's name does not select, and the user may have left those out. */

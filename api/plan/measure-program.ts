@@ -5,6 +5,7 @@
 // A seed must give the same run in `dtest run` and in a campaign, and whether or not the result was
 // cached. The measurement therefore has a fixed plan, which depends on neither the seed nor the
 // load.
+import { apiWorkloadName } from '../../core/api/description.ts';
 import { findExitAtStart } from '../../core/cluster/incarnation.ts';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -77,7 +78,7 @@ export async function measureProgram(
   parts: Parts,
   options: MeasureOptions,
 ): Promise<MeasuredProgram> {
-  if (getNodeKind(draft) !== 'program') return {};
+  if (getNodeKind(draft) !== 'program' || draft.workload === apiWorkloadName) return {};
   const { system } = parts;
   const { isWideSwarm = false, needsCode = false, onNote } = options;
   const isGo = system.launch.go !== undefined;

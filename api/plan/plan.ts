@@ -1,3 +1,5 @@
+import { apiWorkloadName } from '../../core/api/description.ts';
+import { adaptApiPlan } from './api-plan.ts';
 import { randomInt } from 'node:crypto';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { WorldName } from '../../core/cluster/cluster.ts';
@@ -138,6 +140,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...(!isFull && mayStopEarly(unchecked, system) && { stopsEarly: true }),
     ...planPromises({ workload, system }, { ...options, consistency }, unchecked),
   };
+  if (workload.name === apiWorkloadName) return adaptApiPlan(plan, options);
   assertFailFastSupported(plan, createChecker(plan, workload));
   return plan;
 }
@@ -157,7 +160,7 @@ function chooseSwarm(
   world: WorldName,
 ): Swarm | null {
   const { swarm = 'off', ancestors = [], seed } = options;
-  if (swarm === 'off') return null;
+  if (swarm === 'off' || workload.name === apiWorkloadName) return null;
   const planned = planNodes(system, world);
   const hasVisibleState = getNodeKind(planned) === 'protocol';
   const defaultNodes = Math.min(getDefaultNodes(system), hasVisibleState ? Infinity : 5);
@@ -275,6 +278,11 @@ function assertWorkloadSupported(
   const offered = [...system.driver.operations, ...ofBug];
   const missing = listMissingOperations(workload, offered);
   if (missing.length === 0) return;
+  if (workload.name === apiWorkloadName) {
+    throw new UsageError(
+      `the workload "api" needs a description, which the system "${system.name}" lacks; add a field such as \`api: './openapi.json'\` to a system file`,
+    );
+  }
   const fitting = listSupportedWorkloads(system).map(({ name }) => name);
   const format = (ops: readonly string[]): string => ops.map(toClientName).join(', ');
   const choice = fitting.length === 0 ? '' : `; its workloads are ${fitting.join(', ')}`;

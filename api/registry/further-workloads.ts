@@ -1,4 +1,5 @@
 // Decides which workloads test the operations that a system's first workload leaves unused.
+import { apiWorkloadName } from '../../core/api/description.ts';
 import type { OpName } from '../../core/history/event.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
@@ -35,11 +36,11 @@ export function listFurtherWorkloads(system: System, first: string): readonly Fu
   const custom = system.extensions?.workloads?.map(({ name }) => name) ?? [];
   // In a system with workloads of its own, even `read` may mean anything.
   const names = custom.length > 0 ? custom : [...preferred, ...supported.map(({ name }) => name)];
-  return [...new Set(names)]
+  return [...new Set([...names, apiWorkloadName])]
     .flatMap((wanted) => supported.filter(({ name }) => name === wanted))
     .map((workload) => ({
       workload,
-      isCustom: custom.length > 0,
+      isCustom: custom.length > 0 || workload.name === apiWorkloadName,
       isAlternative: transactionWorkloads.includes(workload.name),
     }));
 }

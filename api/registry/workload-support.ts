@@ -1,5 +1,6 @@
+import { apiWorkloadName } from '../../core/api/description.ts';
 import type { OpName } from '../../core/history/event.ts';
-import type { System } from '../../core/system/system.ts';
+import type { Constraints, System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { withDerivedOperations } from '../../systems/bundled/derived.ts';
 import { withLeaderOperation } from '../../systems/custom/leader-operation.ts';
@@ -66,6 +67,7 @@ const derivedLockOperations: readonly string[] = lockOperations;
  * Locks are added only if needed, so that nothing else wraps a custom client.
  */
 export function adaptToWorkload({ name, operations }: Workload, system: System): System {
+  if (name === apiWorkloadName) return withApiOperations(system, operations);
   if (name === 'kafka' && system.traits?.mayHoldOldKeys === true) return withUnusedLogs(system);
   if (name === kvScan.name || name === kvTxn.name) return withOrderedMaps(system);
   if (transactional.includes(name))
@@ -78,4 +80,18 @@ export function adaptToWorkload({ name, operations }: Workload, system: System):
     (op) => derivedLockOperations.includes(op) && !system.driver.operations.includes(op),
   );
   return withDerivedOperations(isLacking ? withPlainLocks(system) : system, operations);
+}
+
+function withApiOperations(system: System, operations: readonly OpName[]): System {
+  const { driver, constraints } = system;
+  if (driver.api === undefined) return system;
+  const checkWorld: Constraints['checkWorld'] = (world) =>
+    world === 'kubernetes' || world === 'docker'
+      ? 'the workload api needs nodes without a route out; use --world sim or local'
+      : (constraints?.checkWorld?.(world) ?? null);
+  return {
+    ...system,
+    driver: { ...driver, operations: [...driver.operations, ...operations] },
+    constraints: { ...constraints, checkWorld },
+  };
 }

@@ -1,3 +1,4 @@
+import { apiWorkloadName } from '../../core/api/description.ts';
 import type { Plan, PlannedOperation } from '../../core/run/run.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Repetition, createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
@@ -11,6 +12,7 @@ export const minSlackMs = 1500;
 /** Plans a run that repeats a recorded one, and whose main phase ends with its last operation. */
 export function planRepetition(recorded: RecordedRun, hasFailed: boolean): Repetition {
   const { plan: explicit, ...record } = createExplicitPlan(recorded);
+  if (explicit.workload === apiWorkloadName) return { plan: explicit, ...record };
   const operations = getPlannedOperations(explicit);
   const plan = { ...explicit, ops: countMainOperations(operations) };
   if (!hasFailed) return { plan, ...record };

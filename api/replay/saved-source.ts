@@ -7,6 +7,8 @@ import type { System } from '../../core/system/system.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import type { Target } from '../../diagnosis/bugs/attempts.ts';
 import { findRemembered } from '../../diagnosis/bugs/matching.ts';
+import { findScript } from '../../diagnosis/reproduction.ts';
+import { withScript } from '../../runner/api/script-plan.ts';
 import { type Repetition, listSentOperations } from '../../runner/schedule/explicit-plan.ts';
 import { systems } from '../../systems/index.ts';
 import type { BugFile } from '../bugs/bug-file.ts';
@@ -145,7 +147,15 @@ export async function openSaved(
     return nemesisFile === undefined ? moved : applySchedule(moved.plan, nemesisFile, parts);
   };
   const recorded = { ...(await readRecordedRun(saved)), plan };
-  const listed = await convert(planRepetition(recorded, saved.results.valid === 'invalid'));
+  const script = findScript(
+    saved.results.verdict,
+    selectBug(saved, address.bugNumber)?.cause?.violation.summary,
+  );
+  const listed = await convert(
+    script === undefined
+      ? planRepetition(recorded, saved.results.valid === 'invalid')
+      : { plan: withScript(plan, script), losses: [] },
+  );
   const isChanged = changes.length > 0;
   const hasSameSeed = world.name === old.world && worldTraits[world.name].isDeterministic;
   // A changed system may need more time for listed operations than the saved plan allows.

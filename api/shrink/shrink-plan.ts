@@ -1,3 +1,6 @@
+import { listWrites } from '../../core/api/script.ts';
+import { findScript } from '../../diagnosis/reproduction.ts';
+import { withScript } from '../../runner/api/script-plan.ts';
 import { join } from 'node:path';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Plan, Run } from '../../core/run/run.ts';
@@ -52,7 +55,8 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const plan = unmaskPlan(test.plan, parts.system, work.set ?? []);
   const saved = { ...failed, test: { ...test, plan } };
   const recorded = await readRecordedRun(saved);
-  const isReal = !worldTraits[plan.world].isDeterministic;
+  const script = findScript(failed.results.verdict, failed.bug.cause?.violation.summary);
+  const isReal = !worldTraits[plan.world].isDeterministic && script === undefined;
   const first = isReal ? createScheduledPlan(recorded, parts) : createExplicitPlan(recorded).plan;
   assertValuesTrusted(first, parts.system, { ...work, origin });
   const budget = createBudget(work.budget ?? (isReal ? '5m' : undefined), work.signal);
@@ -69,7 +73,9 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const search = { saved, request, budget, work, onAttempt, otherFailures };
   const reduction = await (isReal
     ? searchCluster(first, search)
-    : searchSimulation(recorded, search));
+    : script === undefined
+      ? searchSimulation(recorded, search)
+      : repeatScript(withScript(plan, script), search));
   if (reduction === null) {
     const advice = isReal
       ? 'raise --budget, or leave out --rerun to shrink only the history'
@@ -92,12 +98,13 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
     ? (JSON.parse(found.plan.nemesisSchedule ?? '[]') as readonly unknown[])
     : formatSchedule(after, getNemeses(parts.system));
   const schedulePath = join(run.path, scheduleFile);
-  if (schedule.length > 0) await writeJson(schedulePath, schedule);
+  const hasSchedule = schedule.length > 0 && script === undefined;
+  if (hasSchedule) await writeJson(schedulePath, schedule);
   return {
     ...shrunk,
     ...(experiment && { experiment }),
     ...(isReal && { otherFailures }),
-    ...(schedule.length > 0 && { schedulePath }),
+    ...(hasSchedule && { schedulePath }),
   };
 }
 
@@ -135,6 +142,16 @@ async function searchSimulation(
   return { run, isMinimal, ...necessity, ...(experiment && { experiment }) };
 }
 
+/** A run of the workload `api` has shrunk its requests already, so they only need a run of their own. */
+async function repeatScript(
+  plan: Plan,
+  { request, work, budget }: RunSearch,
+): Promise<Reduction | null> {
+  budget.spend();
+  const { run } = await recordRun({ ...request, plan }, work);
+  return run.results.valid === 'invalid' ? { run, isMinimal: true } : null;
+}
+
 /** Adds facts to a saved run, and writes its reports. */
 async function finishRun(found: Run, added: Run['facts']): Promise<RunResult> {
   const directory = toRunDirectory(found.path);
@@ -146,7 +163,8 @@ async function finishRun(found: Run, added: Run['facts']): Promise<RunResult> {
 }
 
 /** Formats the size of a plan: `12 operations, 2 faults, 3 nodes`. */
-function formatPlanSize({ operations, timeMs, faults, nodes }: Plan): string {
-  const length = operations ? plural(operations.length, 'operation') : duration(timeMs);
+function formatPlanSize({ operations, script, timeMs, faults, nodes }: Plan): string {
+  const listed = operations ?? (script && listWrites(script.steps));
+  const length = listed ? plural(listed.length, 'operation') : duration(timeMs);
   return [length, plural(faults.length, 'fault'), plural(nodes, 'node')].join(', ');
 }

@@ -48,7 +48,7 @@ export async function shrink(call: ShrinkOptions = {}): Promise<ShrunkRun | Shru
       'expected --system FILE, because --rerun would write to an existing cluster and inject faults many times; name its file as for dtest run',
     );
   }
-  return options.rerun || worldTraits[world].isDeterministic
+  return options.rerun || worldTraits[world].isDeterministic || failed.bug.cause?.reproduction
     ? shrinkPlan(failed, work)
     : shrinkHistory(failed, work);
 }

@@ -31,11 +31,12 @@ const systems: Readonly<Record<string, Systems>> = {
   'write-skew': ['--system raft --consistency snapshot-isolation', losesWrites],
 };
 
-/** No bundled system has a queue, ordered keys or the operation `leader`, and Maelstrom's workloads have their own tests. */
+/** No bundled system has an `api`, a queue, ordered keys or the operation `leader`, and Maelstrom's workloads have their own tests. */
 export const simulatedWorkloads: readonly string[] = Object.values(workloads)
   .filter(
     ({ name, dialect }) =>
-      dialect !== 'maelstrom' && !['queue', 'leader', 'kafka', 'kv-scan', 'kv-txn'].includes(name),
+      dialect !== 'maelstrom' &&
+      !['api', 'queue', 'leader', 'kafka', 'kv-scan', 'kv-txn'].includes(name),
   )
   .map(({ name }) => name);
 

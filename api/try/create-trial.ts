@@ -27,8 +27,8 @@ export interface ClusterTrial {
   readonly timeoutMs: number;
   /** An existing directory for the nodes' data. */
   readonly workDir: string;
-  /** Such a system only has to start, because an exploration uses no client and cuts no link. */
-  readonly hasOnlyScenarios?: boolean;
+  /** Such a system only has to start, because neither an exploration nor the workload `api` uses one. */
+  readonly hasNoClient?: boolean;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((doing: string) => void) | undefined;
   /** Called with what a slow start is waiting for, and with the nodes' last log lines. */

@@ -92,7 +92,7 @@ async function tryReadyCluster(request: ClusterTrial, trial: Trial): Promise<Tri
   const { onProgress } = request;
   const { cluster } = trial;
   // There is nothing to write.
-  if (request.hasOnlyScenarios === true)
+  if (request.hasNoClient === true)
     return {
       findings: [],
       logs: await readLogTails(cluster),

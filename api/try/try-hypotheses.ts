@@ -7,7 +7,7 @@ import { type TriedCluster, tryCluster } from './try-cluster.ts';
 import type { FieldChange, TryCheck } from './try-check.ts';
 
 /** The last trial, after the checks whose proposals led to it. */
-export interface FinalTrial extends Pick<TriedCluster, 'findings' | 'logs'> {
+export interface FinalTrial extends Pick<TriedCluster, 'findings' | 'logs' | 'milestones'> {
   readonly system: System;
   readonly nodes: number;
 }

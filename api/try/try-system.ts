@@ -1,3 +1,4 @@
+import { apiWorkloadName } from '../../core/api/description.ts';
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,6 +33,7 @@ import {
 } from '../worlds/compatibility.ts';
 import { type WorldChooser, guessWorld } from '../worlds/worlds.ts';
 import { proposeEdits } from './edits.ts';
+import { tryGeneratedRequests } from './generated-requests.ts';
 import { type TryCheck, getCheckValidity } from './try-check.ts';
 import { type TryFlags, tryOptions } from './options.ts';
 import { tryWithProposals } from './try-hypotheses.ts';
@@ -146,14 +148,15 @@ async function tryInWorld(
       flags,
       timeoutMs,
       workDir,
-      hasOnlyScenarios: scenarios.length > 0 && common.workloads.length === 0,
+      hasNoClient: hasNoClient(common.workloads, scenarios),
       signal,
       onProgress,
       onNote,
     };
     const work = () => tryWithProposals({ ...request, changes: [] });
     const tried = await (world.time === undefined ? work() : world.time.run(work));
-    const findings = await proposeEdits(system, tried.findings, { shouldApply: options.apply });
+    const checks = [...tried.findings, ...(await tryGeneratedRequests(request, tried))];
+    const findings = await proposeEdits(system, checks, { shouldApply: options.apply });
     const finalRoles = tried.system.traits?.roles;
     return maskData({
       ...common,
@@ -168,4 +171,9 @@ async function tryInWorld(
   } finally {
     await rm(workDir, { recursive: true, force: true });
   }
+}
+
+function hasNoClient(workloads: readonly string[], scenarios: readonly string[]): boolean {
+  const isTestable = workloads.length + scenarios.length > 0;
+  return isTestable && workloads.every((name) => name === apiWorkloadName);
 }

@@ -48,7 +48,7 @@ export async function examineBugs(examination: Examination): Promise<void> {
     const cause = await readCause(path, bugNumber);
     // A resumed campaign may have finished this experiment before.
     const { outcome = 'unfinished' } = cause?.experiment ?? {};
-    if (cause === undefined || outcome !== 'unfinished') return [];
+    if (cause === undefined || outcome !== 'unfinished' || cause.reproduction) return [];
     const plan = (planners[line.combination] as Planner).planFor(line.seed);
     const endMs = performance.now() + maxExperimentMs;
     const experiment = await findNeededAct({
@@ -108,7 +108,8 @@ async function addCause(bug: BugSummary): Promise<BugSummary> {
   const cause = await readCause(path, example?.bugNumber ?? 1);
   const test = await readTest(path).catch(() => null);
   if (cause === undefined || test === null) return bug;
-  const { experiment, calls } = nameNodesInData(cause, test.plan);
+  const { experiment, calls, reproduction } = nameNodesInData(cause, test.plan);
+  if (reproduction !== undefined) return { ...bug, reproduction };
   if (experiment === undefined) return { ...bug, ...(calls && { calls }) };
   // The history lacks a crash in the first start.
   const isRecorded = experiment.outcome === 'no-fault' || experiment.faults.length > 0;

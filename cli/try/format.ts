@@ -1,3 +1,4 @@
+import { apiWorkloadName } from '../../core/api/description.ts';
 import { stripVTControlCharacters } from 'node:util';
 import { type Exchange, type TryCheck, listApplicable } from '../../api/try/try-check.ts';
 import type { TryResult } from '../../api/try/try-system.ts';
@@ -102,6 +103,10 @@ function listNotes({ findings, worldFallback, valid }: TryResult): string[] {
   const hasProposal = listEdits(findings).length > 0 && !findings.some((each) => each.isApplied);
   const isStuck = valid === 'invalid' && !hasProposal && !findings.some(needsFix);
   return [
+    // A run tests only what the service accepts.
+    ...findings
+      .filter(({ workload, result }) => workload === apiWorkloadName && result === 'good')
+      .map(({ came, next }) => (next === undefined ? came : `${came}; ${next}`)),
     ...(hasProposal ? ['The checks after a proposed edit ran with that edit.'] : []),
     ...(isStuck ? ['dtest has no further edit to propose. A run may meet the same failures.'] : []),
     ...(worldFallback === undefined ? [] : [worldFallback]),

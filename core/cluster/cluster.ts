@@ -27,6 +27,8 @@ export interface Cluster extends AsyncDisposable {
    * Details of the environment for the run's record, such as image digests and fault mechanisms.
    */
   readonly facts: Readonly<Record<string, Json>>;
+  /** @internal Whether its nodes can reach nothing but each other. */
+  readonly isIsolated?: boolean;
   /** Present if the cluster was started with `statements`. */
   readonly statements?: StatementProxies;
   /** The prefix of every key, in a cluster that may hold other data. */

@@ -83,6 +83,8 @@ export interface WorldOptions extends FaultNeeds {
   readonly signal?: AbortSignal | undefined;
   /** Clients must reach the nodes without a tunnel, as a benchmark requires. Default: false. */
   readonly directClients?: boolean;
+  /** @internal The nodes must have no route out of the cluster, also not to this machine. Default: false. */
+  readonly isIsolated?: boolean;
   /** Called for a problem that does not affect the verdict. */
   readonly onWarning?: ((message: string) => void) | undefined;
   /** Called with each node's log if the cluster fails to start, before the nodes are removed. */

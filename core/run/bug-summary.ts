@@ -1,6 +1,6 @@
 import type { FaultClass } from '../faults/fault-class.ts';
 import type { Settings } from '../options/settings.ts';
-import type { CauseCall, FaultExperiment } from '../verdict/cause.ts';
+import type { CauseCall, FaultExperiment, Reproduction } from '../verdict/cause.ts';
 import type { Bug } from '../verdict/bug.ts';
 
 /**
@@ -34,6 +34,8 @@ export interface BugSummary extends Bug {
   readonly experiment?: FaultExperiment;
   /** For a new bug, the system calls that led to its example. Absent if there are none. */
   readonly calls?: readonly CauseCall[];
+  /** For a new bug of the workload `api`, the requests that show it. */
+  readonly reproduction?: Reproduction;
   /** The runs among `of` that left out a class of faults that it needs. Absent if there were none. */
   readonly avoidingRuns?: number;
   /** The text that its file demands in the log of a run. */

@@ -1,3 +1,4 @@
+import type { ApiScript } from '../api/script.ts';
 import type { Exposure } from '../faults/fault-class.ts';
 import type { WorldName } from '../cluster/cluster.ts';
 import type { SimulatedEnvironment } from '../simulation/environment.ts';
@@ -123,6 +124,8 @@ export interface Plan {
    * workload generates them. They are saved separately, in `operations.jsonl`.
    */
   readonly operations?: readonly PlannedOperation[];
+  /** @internal The same for the workload `api`, together with its faults. */
+  readonly script?: ApiScript;
 }
 
 /**

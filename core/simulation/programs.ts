@@ -24,6 +24,24 @@ export interface SimulatedPrograms {
   getClientLog(): string;
   /** Lists the latest events of their machines, on the world's clock. */
   listEvents(): readonly TimedEvent[];
+  /** Counts the calls that a node makes on its data from now on. Only one watch can exist at a time. */
+  watchStorage(node: NodeId, crash?: StorageCrash): StorageWatch;
+}
+
+/** A crash after which the node starts again at once. */
+export interface StorageCrash {
+  /** The call that no longer takes effect, counted from 1. */
+  readonly atCall: number;
+  readonly losesPower: boolean;
+  readonly onCrash: (summary: string) => void;
+}
+
+export interface StorageWatch extends Disposable {
+  countCalls(): number;
+  /** Whether its last call, if it made any, was a sync. */
+  endsInSync(): boolean;
+  /** Crashes the node now. `when` completes the summary. */
+  crash(when: string): void;
 }
 
 /** One of their nodes. */

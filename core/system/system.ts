@@ -1,3 +1,4 @@
+import type { ApiDriver } from '../api/description.ts';
 import type { DeclaredCheckerOptions } from '../verdict/checker.ts';
 import type { BehaviorInvariant } from '../protocol/behavior-invariant.ts';
 import type { PlantedBugEntry } from '../protocol/bug.ts';
@@ -54,6 +55,8 @@ export interface System {
 /** The client side of a system. */
 export interface Driver {
   readonly operations: readonly OpName[];
+  /** @internal Present if the system describes its whole API. */
+  readonly api?: ApiDriver | undefined;
   /**
    * Whether the client ignores the keys of these operations, so that they all act on one object.
    * Undefined if that will be known only after one of them has been sent.

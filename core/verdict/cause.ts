@@ -12,6 +12,16 @@ export interface Cause {
   readonly experiment?: FaultExperiment;
   /** The system calls of a simulated program that led to it. Absent if there are none. */
   readonly calls?: readonly CauseCall[];
+  /** Present if the workload has shrunk the violation itself. */
+  readonly reproduction?: Reproduction;
+}
+
+/** The fewest requests that have shown a violation again. */
+export interface Reproduction {
+  /** One line for each request, and one in parentheses for each fault or pause. */
+  readonly requests: readonly string[];
+  /** The entry of `api` that declares the behavior intended. */
+  readonly declaration: string;
 }
 
 /**

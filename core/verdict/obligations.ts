@@ -4,11 +4,12 @@ import { type Condition, requireEvidence } from './decision.ts';
 
 /**
  * A `situation` is something that often breaks real systems, such as a failover. It is never required, and a
- * run lists it only if it did not occur.
+ * run lists it only if it did not occur. A `request` is an operation of a system's `api`.
  */
 export type ObligationKind =
   | 'workload'
   | 'operation'
+  | 'request'
   | 'fault'
   | 'declaration'
   | 'size'
@@ -64,13 +65,18 @@ export function listOpen<Entry extends RecordEntry>(record: readonly Entry[]): E
   return record.filter(({ exercised }) => exercised === 0);
 }
 
+/** An API may have hundreds of operations. The record itself has them all. */
+const maxNamedRequests = 3;
+
 /** Formats the open entries as phrases with their reasons in parentheses. Those with one reason share a phrase. */
 export function describeOpen(record: readonly RecordEntry[]): string[] {
   const groups = Map.groupBy(listOpen(record), ({ kind, name, reason }) =>
     JSON.stringify([kind, reason ?? name]),
   );
   return [...groups.values()].map((group) => {
-    const names = group.map(({ name }) => name).join(', ');
+    const all = group.map(({ name }) => name);
+    const more = group[0]?.kind === 'request' ? all.splice(maxNamedRequests).length : 0;
+    const names = all.join(', ') + (more === 0 ? '' : ` and ${more} more`);
     const reason = group[0]?.reason;
     return reason === undefined ? names : `${names} (${reason})`;
   });

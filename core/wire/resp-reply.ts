@@ -8,7 +8,8 @@ export type RespReply =
   | { readonly kind: 'error'; readonly text: string }
   | { readonly kind: 'integer'; readonly value: number }
   | { readonly kind: 'bulk'; readonly value: string | null }
-  | { readonly kind: 'array'; readonly items: readonly RespReply[] | null };
+  /** A map of RESP3 has its keys and values in turn. */
+  | { readonly kind: 'array'; readonly items: readonly RespReply[] | null; readonly isMap?: true };
 
 /** Limits beyond which a reply is treated as a syntax error. */
 export interface ReplyLimits {
@@ -18,6 +19,8 @@ export interface ReplyLimits {
   readonly maxItems: number;
   /** Maximum nesting depth of arrays. */
   readonly maxDepth: number;
+  /** Whether it accepts the types of RESP3, which become the nearest ones of RESP2. Default: false. */
+  readonly isResp3?: boolean;
 }
 
 export const defaultReplyLimits: ReplyLimits = {
@@ -52,7 +55,7 @@ interface ParserState {
   readonly decode: DecodeBytes;
   readonly buffer: ByteBuffer;
   /** Incomplete arrays, outermost first. */
-  readonly open: { readonly items: RespReply[]; readonly count: number }[];
+  readonly open: { readonly items: RespReply[]; readonly count: number; readonly isMap: boolean }[];
   /** The length of the expected bulk string, once its header is parsed. */
   bulkBytes: number | null;
   /** Number of buffered bytes already searched for a line ending. */
@@ -89,7 +92,9 @@ function addToOpenArray({ open }: ParserState, reply: RespReply): RespReply | nu
   for (let array = open.at(-1); array !== undefined; array = open.at(-1)) {
     array.items.push(inner);
     if (array.items.length < array.count) return null;
-    inner = { kind: 'array', items: array.items };
+    inner = array.isMap
+      ? { kind: 'array', items: array.items, isMap: true }
+      : { kind: 'array', items: array.items };
     open.pop();
   }
   return inner;
@@ -116,11 +121,38 @@ function readOne(state: ParserState): RespReply | 'opened' | null {
     case '*':
       return openArray(state, rest);
     default:
+      if (state.limits.isResp3 === true) return readResp3(state, line);
       throw new ReplySyntaxError(`expected a reply of type + - : $ or *, got ${quote(line)}`);
   }
 }
 
-function openArray({ limits, open }: ParserState, text: string): RespReply | 'opened' {
+function readResp3(state: ParserState, line: string): RespReply | 'opened' | null {
+  const rest = line.slice(1);
+  switch (line[0]) {
+    case '_':
+      return { kind: 'bulk', value: null };
+    case '#':
+      return { kind: 'integer', value: Number(rest === 't') };
+    // A double and a big number keep their text.
+    case ',':
+    case '(':
+      return { kind: 'bulk', value: rest };
+    case '=':
+      state.bulkBytes = parseLength(rest, state.limits.maxBulkBytes, 'a bulk length');
+      return readBulk(state, state.bulkBytes);
+    case '~':
+    case '%':
+      return openArray(state, rest, line.startsWith('%'));
+    default:
+      throw new ReplySyntaxError(`expected a reply of RESP3, got ${quote(line)}`);
+  }
+}
+
+function openArray(
+  { limits, open }: ParserState,
+  text: string,
+  isMap = false,
+): RespReply | 'opened' {
   if (text === '-1') return { kind: 'array', items: null };
   const count = parseLength(text, limits.maxItems, 'a number of items');
   if (count === 0) return { kind: 'array', items: [] };
@@ -129,7 +161,7 @@ function openArray({ limits, open }: ParserState, text: string): RespReply | 'op
       `expected at most ${limits.maxDepth} arrays in each other, got more`,
     );
   }
-  open.push({ items: [], count });
+  open.push({ items: [], count: isMap ? 2 * count : count, isMap });
   return 'opened';
 }
 

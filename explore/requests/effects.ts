@@ -8,7 +8,15 @@ import { shorten } from '../../core/visible-text.ts';
 import { replaceGenerated } from '../../core/secrets/generated.ts';
 import type { Row, Table } from '../snapshot/dialect.ts';
 import type { RowChange } from '../snapshot/sql.ts';
-import { Noise, type Sample, generated, isCurrentTime, isRenewed, parseTime } from './noise.ts';
+import {
+  Noise,
+  type Present,
+  type Sample,
+  generated,
+  isCurrentTime,
+  isRenewed,
+  parseTime,
+} from '../../checkers/noise.ts';
 
 /** A changed row. A key of Redis and a call to another role are presented as rows too. */
 export interface Change extends RowChange {
@@ -51,6 +59,10 @@ interface Location extends Pick<Field, 'source'> {
   readonly path: readonly string[];
 }
 
+function getPresent({ nowMs }: Masks): Present {
+  return { startMs: performance.timeOrigin, nowMs };
+}
+
 export const noNoise = new Noise();
 const maxDepth = 12;
 /** A generated value of this length, such as a UUID, does not equal another by chance. */
@@ -63,7 +75,8 @@ export function flatten(
   given: unknown,
   masks: Masks,
 ): readonly Field[] {
-  const { noise, nowMs } = masks;
+  const { noise } = masks;
+  const present = getPresent(masks);
   const value =
     typeof given === 'string' && /^[[{]/.test(given) ? (tryParseExactJson(given) ?? given) : given;
   const field = {
@@ -73,9 +86,9 @@ export function flatten(
     isContainer: false,
   };
   if (value === null || value === undefined) return [{ ...field, value: null }];
-  if (noise.hidesAll(field.id) || isCurrentTime(value, nowMs))
+  if (noise.hidesAll(field.id) || isCurrentTime(value, present))
     return [{ ...field, value: generated }];
-  const hide = (text: string): string => noise.mask(field.id, text, nowMs);
+  const hide = (text: string): string => noise.mask(field.id, text, present);
   if (!(Array.isArray(value) || isPlainObject(value)) || path.length > maxDepth) {
     const raw = typeof value === 'string' ? value : inspect(value);
     return [{ ...field, raw, value: hide(raw) }];
@@ -113,7 +126,7 @@ export function listFields({ table, before, after }: RowChange, masks: Masks): r
   const hasMoved = ({ id, path, value }: Field): boolean =>
     (value === generated ||
       masks.noise.hidesAll(id) ||
-      (masks.noise.has(id) && isRenewed(earlier.get(path), value, masks.nowMs))) &&
+      (masks.noise.has(id) && isRenewed(earlier.get(path), value, getPresent(masks)))) &&
     [value, earlier.get(path)].every((each) => each === generated || parseTime(each).length > 0);
   const changed = list(after, noNoise).filter(
     (field) => field.value !== earlier.get(field.path) && !hasMoved(field),
@@ -145,7 +158,7 @@ export function listReferences(changes: readonly RowChange[], masks: Masks): rea
   const cells = changes.flatMap((change) =>
     listFields(change, masks).flatMap(({ path: column, value }) => {
       const actual = change.after?.[column];
-      return value === generated && actual && !isCurrentTime(actual, masks.nowMs)
+      return value === generated && actual && !isCurrentTime(actual, getPresent(masks))
         ? [{ change, column, actual }]
         : [];
     }),

@@ -12,7 +12,7 @@ import {
   listFields,
   listReferences,
 } from './effects.ts';
-import { Noise, type Sample, generated } from './noise.ts';
+import { Noise, type Sample, generated } from '../../checkers/noise.ts';
 import { type Response, formatStatus, isDeclined } from './response.ts';
 import { selectLoaded } from './side-effects.ts';
 

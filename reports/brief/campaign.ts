@@ -29,6 +29,7 @@ import {
   createUntriedRow,
   fitText,
 } from './rows.ts';
+import { createReproductionBlocks } from './story.ts';
 
 const maxBugs = 20;
 const linesPerBug = 6;
@@ -70,7 +71,10 @@ export function formatBriefCampaign(summary: CampaignSummary): string {
     createLiteralRow('report', `${summary.path}/summary.html`),
     createNextRow(chooseNextStep(summary)),
   ];
-  return layOut(summary, blocks, linesPerBug * Math.max(0, shown.length - 1));
+  const extraLines = shown
+    .slice(1)
+    .reduce((sum, bug) => sum + linesPerBug * (bug.reproduction ? 2 : 1), 0);
+  return layOut(summary, blocks, extraLines);
 }
 
 function listBugBlocks(bug: BugSummary, { bugs, reason }: CampaignSummary): Block[] {
@@ -82,13 +86,14 @@ function listBugBlocks(bug: BugSummary, { bugs, reason }: CampaignSummary): Bloc
   const seen = example && `in seed ${example.seed}: ${omitRepeats(example.reason, title)}`;
   const facts = listBugFacts(bug);
   // The title says so if no fault came first.
-  const hasCause = bug.experiment !== undefined || bug.needs?.length === 0;
+  const hasCause = (bug.experiment ?? bug.reproduction) !== undefined || bug.needs?.length === 0;
   const labels = hasCause ? shownFacts : [...shownFacts, 'faults'];
   // With one bug, the next command names its run.
   const path = failing.length === 1 ? null : (example?.path ?? null);
   return [
     keep(isInHeadline ? [] : fitText(heading, 2, screenWidth)),
     createRow('seen', seen ?? '', weights.evidence, 3),
+    ...createReproductionBlocks(bug.reproduction),
     ...facts
       .filter(([label]) => labels.includes(label))
       .map(([label, text]) => allowOmission(createRow(label, text, weights.advice, 3))),

@@ -1,4 +1,6 @@
 // The story of a violation, cut to the steps and the notes that matter most.
+import type { Reproduction } from '../../core/verdict/cause.ts';
+import { adviseDeclaration } from '../explanation/reproduction.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { ExplainedStep, Explanation } from '../explanation/explanation.ts';
 import { formatSteps } from '../explanation/text.ts';
@@ -6,7 +8,7 @@ import { plural } from '../format.ts';
 import { screenWidth } from '../wrap.ts';
 import { type Block, type Lines, weights } from './layout.ts';
 import { isRepeat, omitRepeats } from './repeats.ts';
-import { createNote } from './rows.ts';
+import { createNote, createRow } from './rows.ts';
 
 /** The rest of a screen belongs to the headline, the cause and the next command. */
 const maxStepLines = 10;
@@ -35,6 +37,24 @@ export function createStepBlock({ steps }: Explanation, headline: string): Block
 function fitsTerminal({ kind, isBlamed, details = [] }: ExplainedStep): boolean {
   if (isBlamed === true) return true;
   return kind !== 'trace' && (kind !== 'observation' || details.length <= maxDetails);
+}
+
+/** Creates the rows with the requests that show a violation. A long list keeps its end. */
+export function createReproductionBlocks(reproduction: Reproduction | undefined): Block[] {
+  if (reproduction === undefined) return [];
+  const { requests } = reproduction;
+  const forms = [maxStepLines, 7, 4].map((limit): Lines => {
+    const hidden = requests.length - limit + 1;
+    const shown =
+      hidden > 1 ? [`(${hidden} more in the report)`, ...requests.slice(hidden)] : requests;
+    return shown.flatMap(
+      (line, at) => createRow(at === 0 ? 'requests' : '', line, 0, 1).forms[0] ?? [],
+    );
+  });
+  return [
+    { forms, weight: weights.evidence },
+    createRow('note', adviseDeclaration(reproduction), weights.evidence),
+  ];
 }
 
 /** The operations that the headline names come first, and would leave no room for the fault behind them. */
@@ -79,12 +99,15 @@ function selectLogLines(lines: Lines, limit: number): Lines {
 }
 
 /** Creates the rows with the cause of a violation, and the notes that the reader can act on. */
-export function createNoteBlocks({ lead, mainNotes = [] }: Explanation, headline: string): Block[] {
+export function createNoteBlocks(explanation: Explanation, headline: string): Block[] {
+  const { reproduction, mainNotes = [] } = explanation;
+  const lead = reproduction === undefined ? explanation.lead : undefined;
   const [experiment = ''] = lead?.paragraphs ?? [];
   const [call] = lead?.stacks ?? [];
   const frames = call?.stack.slice(0, 3).join(' ← ') ?? '';
   const place = call === undefined ? '' : `${call.title}${frames && `, in ${frames}`}`;
   return [
+    ...createReproductionBlocks(reproduction),
     createNote('cause', experiment, weights.evidence),
     createNote('where', place, weights.advice),
     ...mainNotes

@@ -27,6 +27,7 @@ import { type Records, type Scene, createScene, isLocated } from '../../diagnosi
 import { findLastStates, listTraceSteps } from './trace-steps.ts';
 import { findLinks } from './links/links.ts';
 import { listEarlierEvidence, listMachineSteps, listStackSteps } from './machine-steps.ts';
+import { explainReproduction } from './reproduction.ts';
 import { listServiceSteps } from './service-steps.ts';
 
 /** Returns the explanation that a run carries, or else builds one from its records. */
@@ -72,6 +73,8 @@ export function explain(records: Records): Explanation | null {
 function buildExplanation(records: Records): Explanation | null {
   const scene = createScene(records);
   if (scene === null) return null;
+  const reproduced = explainReproduction(scene);
+  if (reproduced !== undefined) return reproduced;
   const { witness, toNs, roles, isTimed } = scene;
   const hasLeaders = roles.some(({ leads }) => leads !== undefined);
   const links = findLinks(scene);

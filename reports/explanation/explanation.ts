@@ -1,3 +1,4 @@
+import type { Reproduction } from '../../core/verdict/cause.ts';
 import type { RawExchange } from '../../core/history/event.ts';
 import type { StateSummary } from '../../core/protocol/state-summary.ts';
 import type { TimedEvent } from '../../core/run/timeline.ts';
@@ -13,6 +14,8 @@ export interface Explanation {
   readonly atNs: number;
   /** What comes before the steps. Absent without an experiment and without a stack. */
   readonly lead?: Lead;
+  /** Takes the place of the steps, if the workload has shrunk the violation itself. The lead has it too. */
+  readonly reproduction?: Reproduction;
   /** At most `maxSteps`, in chronological order. */
   readonly steps: readonly ExplainedStep[];
   /** Sentences about the run as a whole, such as the guarantee that was checked. */

@@ -200,6 +200,8 @@ const drawnDetails: ReadonlySet<string> = new Set([
   'worstKind',
   'isCustom',
   'rule',
+  'requests',
+  'script',
 ]);
 
 function checker(verdict: Verdict, depth: number): Markup {
@@ -215,13 +217,14 @@ ${Object.keys(details).length > 0 && factList(details)}${parts.map((part) => che
 
 /** Renders the section that lists a run's plan and environment. */
 export function planSection(run: Run): Markup {
-  const { settings, faults, conditions, operations, roles, geography, ...rest } = run.plan;
+  const { settings, faults, conditions, operations, script, roles, geography, ...rest } = run.plan;
   const fixedOperations = operations === undefined ? {} : { operations: operations.length };
   const plan: JsonObject = {
     ...rest,
     ...(roles && { roles: formatRoles(roles) }),
     ...(geography && { geography: { ...geography } }),
     ...fixedOperations,
+    ...(script && { steps: script.steps.length }),
     ...settings,
     ...(conditions as JsonObject | undefined),
   };

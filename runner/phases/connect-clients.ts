@@ -1,3 +1,4 @@
+import { apiWorkloadName } from '../../core/api/description.ts';
 import type { LoadBalancer } from '../../core/system/load-balancer.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
 import { createKeyGuard } from '../clients/key-guard.ts';
@@ -44,6 +45,19 @@ export async function connectClients(
 
   const earlyLogs = new LogSamples(cluster.nodes, clock);
   await earlyLogs.take();
+
+  // Its requests have no keys, and it opens its own connections.
+  if (plan.workload === apiWorkloadName) {
+    const workers = createWorkers({
+      ...clientOptions,
+      concurrency,
+      firstKey: 0,
+      guarded: undefined,
+      workload: test.workload,
+    });
+    const startupLogs = await readLogs(cluster.nodes, test);
+    return { workers, firstKey: 0, readsAbsentKeys: false, balancer, startupLogs, earlyLogs };
+  }
 
   const isSimulated = getNodeKind(plan) !== 'real';
   const search = session.findKeys({

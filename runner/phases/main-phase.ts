@@ -146,7 +146,7 @@ function sendOperations(
   return { working, reading: fresh?.run(working) ?? Promise.resolve() };
 }
 
-function getFaultLoopOptions(context: RunContext): Omit<FaultLoopOptions, 'signal'> {
+export function getFaultLoopOptions(context: RunContext): Omit<FaultLoopOptions, 'signal'> {
   const { test, cluster, observer, recorder, listener, start, logSampler } = context;
   return {
     faults: test.plan.faults,

@@ -1,3 +1,4 @@
+import { apiWorkloadName } from '../../core/api/description.ts';
 import { collectFaultNeeds, isStreamFault } from '../../core/faults/fault-needs.ts';
 import { assertFaultsSupported } from '../faults/check-faults.ts';
 import { createEarlyStop } from '../early-stop.ts';
@@ -43,6 +44,7 @@ function listNeeds({ plan, cluster, nemeses }: Test): SessionNeeds {
   return {
     ...collectFaultNeeds(needed.map(({ kind }) => nemeses.get(kind))),
     ...(hasOptionalProxies && { statements: true }),
+    isIsolated: plan.workload === apiWorkloadName,
     needsStreams: plan.faults.some(({ kind, variant }) =>
       isStreamFault(nemeses.get(kind), variant),
     ),

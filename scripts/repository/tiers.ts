@@ -113,6 +113,7 @@ export const beyondGate: readonly string[] = [
     'nemesis/real-faults',
   ]),
   ...listFiles('long', [
+    'api/evaluate/api/examine',
     'api/explain/explain-run',
     'api/library',
     'api/replay/distance',

@@ -3,6 +3,8 @@ import type { Settings } from '../../core/options/settings.ts';
 import type { VirtualNetwork } from '../../core/simulation/virtual-network.ts';
 import type { Driver } from '../../core/system/system.ts';
 import { createStartHooks } from './after-start.ts';
+import { createApiDriver } from './api/driver.ts';
+import type { LoadedApi } from './api/load.ts';
 import { toOperationNames } from './clients/client-call.ts';
 import type { ClientOptions } from './clients/client-options.ts';
 import type { SystemDefinition } from './definition.ts';
@@ -33,6 +35,7 @@ interface DriverParts {
   readonly names: NodeNames;
   /** The working directory of commands. */
   readonly cwd: string;
+  readonly api?: LoadedApi | undefined;
 }
 
 const readyMs = 1000;
@@ -40,7 +43,7 @@ const readyMs = 1000;
 /** Creates the client side of a custom system: its operations, status queries and setup. */
 export function createDriver(
   definition: SystemDefinition<unknown>,
-  { clients, directory, names, cwd }: DriverParts,
+  { clients, directory, names, cwd, api }: DriverParts,
 ): Driver & NodeKnowledge {
   const headers = findHttpClient(definition)?.options.headers ?? {};
   const createTarget = createTargetFactory(
@@ -85,6 +88,7 @@ export function createDriver(
         : definition.hasKeys === false,
     ignoresLease: ignoresLease(definition),
     reportsLeader: hasLeader(definition),
+    ...(api && { api: createApiDriver(api, directory, headers) }),
     connect,
     inspect,
     async setup(nodes, _workload, options) {

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import type { System } from '../../core/system/system.ts';
+import { loadApi } from './api/load.ts';
 import { type SystemDefinition, defineSystem } from './definition.ts';
 import { importFile } from './import-file.ts';
 import { discoverInCompose, discoverInDefinition } from './secrets.ts';
@@ -28,8 +29,10 @@ export function createSystemFromDefinition(definition: SystemDefinition<unknown>
   return buildSystem(defineSystem(definition), { directory: process.cwd() });
 }
 
-async function buildSystem(definition: SystemDefinition<unknown>, origin: Origin): Promise<System> {
-  discoverInDefinition(definition, [origin.directory, process.cwd(), origin.file?.path ?? '']);
+async function buildSystem(definition: SystemDefinition<unknown>, place: Origin): Promise<System> {
+  discoverInDefinition(definition, [place.directory, process.cwd(), place.file?.path ?? '']);
+  const { api } = definition;
+  const origin = api === undefined ? place : { ...place, api: await loadApi(api, place.directory) };
   if (definition.compose === undefined) return createCustomSystem(definition, origin, null);
   const { loadComposeProject } = await import('./compose/project.ts');
   const composed = loadComposeProject(definition.compose, origin.directory);

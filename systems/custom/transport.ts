@@ -11,4 +11,6 @@ export interface Transport extends Pick<Node, 'virtualNetwork'> {
    * Nodes redirect to addresses that may exist only inside the cluster.
    */
   readonly findNode?: (address: Address) => Peer | undefined;
+  /** Whether no redirect is followed to anything but a node. Default: false. */
+  readonly staysInCluster?: boolean;
 }

@@ -102,6 +102,7 @@ async function attemptStart(
   const rest = undo.move();
   return {
     world: 'local',
+    isIsolated: options.isIsolated === true && mode.kind === 'namespaces',
     nodes,
     network:
       exchange?.network ??

@@ -67,6 +67,7 @@ export function canFallBackToProxies({ launch }: System, addressing: Addressing)
 /** Chooses the simplest network that supports the system and its faults. Throws if there is none. */
 export function chooseNetworkMode(options: WorldOptions, reserved: PortsByNode): NetworkMode {
   const { launch, name } = options.system;
+  if (options.isIsolated === true) return chooseIsolatedMode(options, reserved);
   const mayNeedAddresses = (launch.fixedPorts ?? false) !== false;
   if (launch.exchange !== undefined || !(options.linkFaults || mayNeedAddresses))
     return { kind: 'direct' };
@@ -95,6 +96,20 @@ export function chooseNetworkMode(options: WorldOptions, reserved: PortsByNode):
   return { kind: 'proxies', fallback: problem, ...warning };
 }
 
+/** Only namespaces can keep the nodes from this machine and from others. */
+function chooseIsolatedMode(options: WorldOptions, reserved: PortsByNode): NetworkMode {
+  const { launch, name } = options.system;
+  const { command, passesPort } = describeStart(options, reserved);
+  const { tools, problem } = findLauncherProblem(options, command) ?? findNamespaceSupport();
+  if (tools === undefined) {
+    throw new Error(
+      `expected a network namespace for each node of ${name}, so that generated requests can reach nothing else, but ${problem.reason}; ${problem.remedy === undefined ? '' : `${problem.remedy}, or `}use --world sim`,
+    );
+  }
+  const hasFixedPorts = launch.fixedPorts === 'auto' ? !passesPort : launch.fixedPorts === true;
+  return { kind: 'namespaces', tools, addressing: hasFixedPorts ? 'per-node' : 'loopback' };
+}
+
 function readPreference(): string {
   const value = process.env[variable] ?? '';
   if (['', 'auto', 'namespaces', 'proxies'].includes(value)) return value;
@@ -107,16 +122,20 @@ function prefersNamespaces(launch: Launch): boolean {
   return launch.exchange === undefined && (mayBypassProxies || readPreference() === 'namespaces');
 }
 
-function findProblem(
-  { needsStreams, system, workDir }: WorldOptions,
-  command: string,
-): NamespaceSupport | null {
-  if (needsStreams === true) {
+function findProblem(options: WorldOptions, command: string): NamespaceSupport | null {
+  if (options.needsStreams === true) {
     const reason = 'the fault congestion:drip needs proxies';
     return { problem: { reason, remedy: 'leave out congestion:drip' } };
   }
+  return readPreference() === 'namespaces' ? null : findLauncherProblem(options, command);
+}
+
+function findLauncherProblem(
+  { system, workDir }: WorldOptions,
+  command: string,
+): NamespaceSupport | null {
   const launcher = findLauncher(command, system.launch.cwd ?? workDir);
-  if (launcher === undefined || readPreference() === 'namespaces') return null;
+  if (launcher === undefined) return null;
   const reason = `${launcher} would start the nodes outside their network namespaces`;
   return { problem: { reason, remedy: `start the nodes without ${launcher}` } };
 }

@@ -26,6 +26,7 @@ import {
   isStated,
   runsOwnProgram,
 } from '../sources/start-commands.ts';
+import { addApi } from './api.ts';
 import { inferGrpcCalls } from './calls.ts';
 import { type ClientSection, generateGrpcClient, generateUnknownClient } from './client.ts';
 import {
@@ -123,7 +124,8 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
       ? await generateStart(context, start, called)
       : reportUnusedSetup(start, input);
   const client = section ?? generateOtherClient(context, launch.directory ?? '.', described);
-  return { launch, client: removeChange(client, launch.directory), notes: context.notes };
+  const complete = await addApi(removeChange(client, launch.directory), project, context.notes);
+  return { launch, client: complete, notes: context.notes };
 }
 
 /**

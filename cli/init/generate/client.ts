@@ -15,6 +15,8 @@ export interface ClientSection extends Section {
   readonly clientCommands?: string;
   /** Set if it does not connect to the node that dtest gives it. */
   readonly hasFixedAddresses?: boolean;
+  /** Set if it has only placeholders. */
+  readonly isUnknown?: boolean;
 }
 
 const question = 'Open: replace this request. The path after -> locates the value in the response.';
@@ -101,6 +103,7 @@ export function generateUnknownClient(examples: readonly HttpExample[]): ClientS
   return {
     preamble: formatImport('http'),
     lines: formatClient('http', lines, null),
+    isUnknown: true,
     found: [],
     guessed: [],
     open: [

@@ -307,3 +307,10 @@ it('detects that the configuration already names the system', async () => {
   const other = await initProject({ 'dtest.config.ts': 'export default {};' });
   expect(other.isConfigured).toBe(false);
 });
+
+it('names an OpenAPI description as `api`, in place of a client that it cannot derive', async () => {
+  const description = { openapi: '3.0.3', paths: { '/jobs': { post: {} } } };
+  const { text } = await initProject({ 'api/openapi.json': JSON.stringify(description) });
+  expect(text).toContain("api: './api/openapi.json',");
+  expect(text).not.toContain('client');
+});

@@ -39,7 +39,7 @@ export interface Redirect {
 export async function followRedirects(
   first: Peer,
   request: Exchange,
-  { tls, findNode }: Transport,
+  { tls, findNode, staysInCluster = false }: Transport,
   mayFollow: (redirect: HttpResponse, isSamePath: boolean) => boolean = () => true,
 ): Promise<FollowedExchange> {
   const scheme = tls === undefined ? 'http:' : 'https:';
@@ -81,7 +81,8 @@ export async function followRedirects(
     path = toPath(url);
     node = formatAddress(address) === formatAddress(first) ? first : findNode?.(address);
     if (node === undefined) {
-      if (isRetrieval) return stop('the target is not a known name or address of a node');
+      if (isRetrieval || staysInCluster)
+        return stop('the target is not a known name or address of a node');
       const { body = '' } = request;
       if (maskExternalText(body) !== body) {
         return stop('the request body has credentials, and the target is not a node');

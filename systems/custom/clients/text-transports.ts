@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { type Socket, connect } from 'node:net';
 import type { Address } from '../../../core/cluster/cluster.ts';
 import {
+  type ReplyLimits,
   type RespReply,
   createReplyParser,
   defaultReplyLimits,
@@ -71,7 +72,11 @@ export interface RespConnections {
 }
 
 /** Creates the connections of one client, which sends one command at a time. */
-export function createRespConnections(transport: Transport = {}): RespConnections {
+export function createRespConnections(
+  transport: Transport = {},
+  { isResp3 = false } = {},
+): RespConnections {
+  const limits = isResp3 ? resp3Limits : replyLimits;
   const sockets = new Map<string, Socket>();
   return {
     send(to, words, signal) {
@@ -79,7 +84,13 @@ export function createRespConnections(transport: Transport = {}): RespConnection
       const kept = sockets.get(address);
       const socket = kept?.readyState === 'open' ? kept : openSocket(to, transport);
       sockets.set(address, socket);
-      return exchangeOn(socket, signal, () => sendCommand(socket, words));
+      return exchangeOn(socket, signal, async () => {
+        if (isResp3 && socket !== kept) {
+          const greeting = await sendCommand(socket, ['HELLO', '3'], limits);
+          if (greeting.status !== 0) throw new Error(`HELLO 3: ${greeting.text}`);
+        }
+        return sendCommand(socket, words, limits);
+      });
     },
     close() {
       for (const socket of sockets.values()) socket.destroy();
@@ -95,11 +106,18 @@ const replyLimits = {
   maxItems: maxResponseBytes,
 };
 
-function sendCommand(socket: Socket, words: readonly string[]): Promise<TextResponse> {
+/** The arguments in the reply to COMMAND DOCS are deeply nested. */
+const resp3Limits = { ...replyLimits, maxDepth: 32, isResp3: true };
+
+function sendCommand(
+  socket: Socket,
+  words: readonly string[],
+  limits: ReplyLimits,
+): Promise<TextResponse> {
   return new Promise((resolve, reject) => {
     const parser = createReplyParser(
       (bytes, start, end) => Buffer.from(bytes.subarray(start, end)).toString(),
-      replyLimits,
+      limits,
     );
     let receivedBytes = 0;
     const onClose = (): void => reject(socket.errored ?? new Error(closedEarly));
@@ -116,7 +134,8 @@ function sendCommand(socket: Socket, words: readonly string[]): Promise<TextResp
       resolve({
         kind: 'answer',
         status: reply.kind === 'error' ? 1 : 0,
-        text: formatReply(reply),
+        // The text of nested arrays grows exponentially with their depth, and RESP3 is read by type.
+        text: limits.isResp3 === true && reply.kind === 'array' ? '' : formatReply(reply),
         typed: reply,
       });
     };

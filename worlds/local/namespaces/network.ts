@@ -61,10 +61,10 @@ export async function startNamespaces(
   );
   const nameServer = getServers().find(isIPv4);
   await connectNodes({ hub, nodes, subnet, nameServer }, tools);
-  await relays.openGateway(
-    subnet.hub,
-    nameServer === undefined ? undefined : { host: nameServer, port: 53 },
-  );
+  // The hub forwards nothing, so the gateway is the only way out.
+  const { isIsolated = false } = options;
+  const resolver = nameServer === undefined ? undefined : { host: nameServer, port: 53 };
+  if (!isIsolated) await relays.openGateway(subnet.hub, resolver);
   const sync = undo.use(
     startPortSync({
       addressing,
@@ -97,9 +97,10 @@ export async function startNamespaces(
         },
       ]),
     ),
-    ...(canFallBackToProxies(options.system, addressing) && {
-      findProblem: (started) => inspectStart(nodes, started, sync),
-    }),
+    ...(!isIsolated &&
+      canFallBackToProxies(options.system, addressing) && {
+        findProblem: (started) => inspectStart(nodes, started, sync),
+      }),
     async abandon() {
       await sync.refresh();
       await sync[Symbol.asyncDispose]();

@@ -21,6 +21,7 @@ import { type LinuxMachines, createLinuxMachines } from './machines.ts';
 import { Backlog } from './network/backlog.ts';
 import { SimulatedHold } from '../traffic-hold.ts';
 import { EventAmbushes } from './ambush/at-events.ts';
+import { RequestAmbush } from './ambush/in-request.ts';
 import { Handovers } from './ambush/handovers.ts';
 
 /** Starts programs on simulated machines. Their processes and files end with the simulation. */
@@ -67,10 +68,13 @@ export async function startLinuxCluster(
   time.use(created);
   const { machines } = created;
   onNodes?.(machines);
-  const interruptedStart = await watchFirstStart(created, ambushes, { time, conditions });
+  const inRequest = new RequestAmbush(time, machines);
+  const watchers = { time, conditions, inRequest };
+  const interruptedStart = await watchFirstStart(created, ambushes, watchers);
   await startMachines(machines, { time, intervalMs: launch.startIntervalMs, signal, onProgress });
   return {
     world: 'sim',
+    isIsolated: true,
     nodes: machines,
     network: { ...createNetworkControl(network, nodes.length), hold },
     ...createAmbushControl(ambushes, machines),
@@ -87,6 +91,7 @@ export async function startLinuxCluster(
       listRealFiles: () => created.listRealFiles(),
       getClientLog: () => created.clientLog.getTail(),
       listEvents: () => created.recentEvents.list(),
+      watchStorage: (node, crash) => inRequest.watch(node, crash),
       setExtraDelay: network.setExtraDelay,
       haveCommunicated: created.haveCommunicated,
     },
@@ -95,18 +100,28 @@ export async function startLinuxCluster(
       for (const { slowParts } of machines) slowParts.isCalm = true;
     },
     atRest: () => undefined,
-    [Symbol.asyncDispose]() {
-      for (const machine of machines) machine.shutDown();
-      return Promise.resolve();
-    },
+    [Symbol.asyncDispose]: () => shutDown(machines),
   };
+}
+
+function shutDown(machines: readonly LinuxMachine[]): Promise<void> {
+  for (const machine of machines) machine.shutDown();
+  return Promise.resolve();
 }
 
 /** Lets faults see the storage calls. If the seed crashes a first start, it does that, and resolves with how. */
 async function watchFirstStart(
   created: LinuxMachines,
   ambushes: EventAmbushes,
-  { time, conditions }: { readonly time: Simulation; readonly conditions: SimulatedEnvironment },
+  {
+    time,
+    conditions,
+    inRequest,
+  }: {
+    readonly time: Simulation;
+    readonly conditions: SimulatedEnvironment;
+    readonly inRequest: RequestAmbush;
+  },
 ): Promise<string | undefined> {
   const { machines } = created;
   const { firstStartCrash } = conditions;
@@ -118,6 +133,7 @@ async function watchFirstStart(
   for (const machine of machines) {
     machine.data.watchCalls((call) => {
       firstStart?.observe(machine, call);
+      inRequest.observe(machine, call);
       return ambushes.calls.observe(machine, call);
     });
   }

@@ -1,11 +1,12 @@
 /*
- * Learns what differs between serial runs of the same order, and masks only that.
+ * Learns what differs between repetitions that should be alike, and masks only that. `explore` repeats
+ * an order of requests, and the workload `api` a read or a sequence.
  *
  * A field is first compared exactly. If it varies, it is compared in part: a text or the keys of an
  * object by their constant words and the number of the others, and a time by its distance from the
  * run. Only if that varies too is the whole value masked.
  */
-import { subtract } from '../../core/collections/arrays.ts';
+import { subtract } from '../core/collections/arrays.ts';
 
 /** The value of a field in one run. */
 export interface Sample {
@@ -13,6 +14,12 @@ export interface Sample {
   readonly value: string | null;
   /** Absent if it must not define what is constant. */
   readonly raw?: string | undefined;
+}
+
+/** The times of the wall clock that a program may have taken for the present. */
+export interface Present {
+  readonly startMs: number;
+  readonly nowMs: number;
 }
 
 interface Pattern {
@@ -73,16 +80,16 @@ export class Noise {
     return noise;
   }
 
-  /** Masks a value or a key of a field, in a run that ended at `nowMs`. */
-  mask(id: string, text: string, nowMs: number): string {
+  /** Masks a value or a key of a field. */
+  mask(id: string, text: string, present: Present): string {
     const pattern = this.#fields.get(id);
     if (pattern === undefined) return text;
     if (pattern === null) return generated;
     return text.replaceAll(word, (each) => {
-      if (isCurrentTime(each, nowMs)) return generated;
+      if (isCurrentTime(each, present)) return generated;
       if (pattern.constants.has(each)) return each;
       const [timeMs] = parseTime(each);
-      return timeMs === undefined ? generated : formatOffset(timeMs - nowMs, pattern);
+      return timeMs === undefined ? generated : formatOffset(timeMs - present.nowMs, pattern);
     });
   }
 }
@@ -132,15 +139,14 @@ export function parseTime(value: unknown): readonly number[] {
   return [Date.parse(text), Date.parse(`${text}Z`)].filter(Number.isFinite);
 }
 
-/** Whether a value is a time between the start of dtest and `nowMs`. */
-export function isCurrentTime(value: unknown, nowMs: number): boolean {
+export function isCurrentTime(value: unknown, { startMs, nowMs }: Present): boolean {
   return parseTime(value).some(
-    (timeMs) => timeMs > performance.timeOrigin - roundingMs && timeMs < nowMs + roundingMs,
+    (timeMs) => timeMs > startMs - roundingMs && timeMs < nowMs + roundingMs,
   );
 }
 
 /** Whether a time has moved no further than the clock, as the renewed expiry of a session does. */
-export function isRenewed(before: unknown, after: unknown, nowMs: number): boolean {
+export function isRenewed(before: unknown, after: unknown, { startMs, nowMs }: Present): boolean {
   const movedMs = (parseTime(after)[0] ?? NaN) - (parseTime(before)[0] ?? NaN);
-  return Math.abs(movedMs) <= nowMs - performance.timeOrigin + roundingMs;
+  return Math.abs(movedMs) <= nowMs - startMs + roundingMs;
 }

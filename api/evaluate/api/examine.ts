@@ -1,0 +1,126 @@
+// Decides a run of the workload `api`. The run itself only suspects: whatever looks wrong is repeated on new
+// processes, told from noise, and shrunk.
+import { apiWorkloadName } from '../../../core/api/description.ts';
+import type { Transcript } from '../../../core/api/script.ts';
+import type { JsonObject } from '../../../core/json.ts';
+import type { Plan } from '../../../core/run/run.ts';
+import { type RecordEntry, createUntried } from '../../../core/verdict/obligations.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
+import { count, plural } from '../../../reports/format.ts';
+import type { Execution } from '../../../runner/execution.ts';
+import type { Parts } from '../../registry/parts.ts';
+import { examineReads } from './changed-reads.ts';
+import { Controls } from './controls.ts';
+import { countWrites, hasSeenWrite, listOperationEntries } from './coverage.ts';
+import type { Finding } from './finding.ts';
+import { examineCrash } from './torn-request.ts';
+import { examineTwin } from './twin.ts';
+
+export interface ApiExamination {
+  readonly verdict: Verdict;
+  readonly record: readonly RecordEntry[];
+}
+
+const checker = apiWorkloadName;
+
+/** A simulated failure is run again to confirm and to save it, which need not repeat its controls. */
+const latestFailures = new Map<string, ApiExamination>();
+const maxKeptFailures = 8;
+
+/** Resolves with undefined unless the execution has performed steps of the workload `api`. */
+export async function examineApi(
+  plan: Plan,
+  { api, facts: { checksum } }: Execution,
+  { parts, signal }: { readonly parts: Parts; readonly signal?: AbortSignal | undefined },
+): Promise<ApiExamination | undefined> {
+  if (api === undefined) return undefined;
+  const key = JSON.stringify([plan, checksum]);
+  const known = latestFailures.get(key);
+  if (known !== undefined) return known;
+  const { transcript, description } = api;
+  const controls = new Controls(plan, parts, transcript, signal);
+  const { verdict, record } = await examine(transcript, controls, description !== undefined);
+  const operations = description === undefined ? [] : listOperationEntries(description, transcript);
+  const examination = { verdict, record: [...operations, ...record] };
+  if (verdict.valid === 'invalid' && checksum !== undefined && signal?.aborted !== true) {
+    if (latestFailures.size >= maxKeptFailures) latestFailures.clear();
+    latestFailures.set(key, examination);
+  }
+  return examination;
+}
+
+async function examine(
+  transcript: Transcript,
+  controls: Controls,
+  isGenerated: boolean,
+): Promise<ApiExamination> {
+  const { steps, faults, problem } = transcript;
+  const { findings, unexplained } = await examineReads(transcript, controls);
+  if (findings.length > 0) return { verdict: createViolation(findings, controls), record: [] };
+
+  const crash = steps.find((step) => step.kind === 'crash');
+  const hasFault = steps.some(({ kind, id }) => kind === 'compare' && faults.has(id));
+  const ofCrash = crash && (await examineCrash(transcript, crash, controls));
+  // After a crash, nobody knows whether a twin should have its request.
+  const hasTwin = hasFault && crash === undefined && problem === undefined;
+  const ofTwin = hasTwin ? await examineTwin(transcript, controls) : undefined;
+  const [later] = [ofCrash, ofTwin].filter((each) => typeof each === 'object');
+  if (later !== undefined) return { verdict: createViolation([later], controls), record: [] };
+
+  const record = [
+    ...(ofTwin === 'same'
+      ? []
+      : [createUntried('comparing later answers with a run without faults')]),
+    ...(ofCrash === 'same'
+      ? []
+      : [createUntried('a crash within a request', 'it needs --world sim --nemesis ambush:kill')]),
+  ];
+  const why = controls.problem === undefined ? '' : `; a control run failed: ${controls.problem}`;
+  const [first] = unexplained;
+  if (first !== undefined) {
+    const field = first.field === '' ? '' : ` in ${first.field}`;
+    const summary = `the answer of ${first.read.operation} differed${field}, but not again on new processes${why}`;
+    return { verdict: { checker, valid: 'unknown', summary }, record };
+  }
+  if (ofCrash === 'incomparable') {
+    const summary = `the state after a crash could not be compared${why}`;
+    return { verdict: { checker, valid: 'unknown', summary }, record };
+  }
+  return { verdict: summarizePass(transcript, isGenerated), record };
+}
+
+function summarizePass(transcript: Transcript, isGenerated: boolean): Verdict {
+  const { sent, accepted } = countWrites(transcript);
+  const { compared, problem, exchanges } = transcript;
+  const details = { writes: sent, acceptedWrites: accepted, comparedReads: compared.size };
+  const lack = (summary: string): Verdict => ({
+    checker,
+    valid: 'unknown',
+    summary: problem ?? summary,
+    details: { ...details, reservations: [summary] },
+  });
+  if (accepted === 0)
+    return lack(`none of ${plural(sent, 'write')} was accepted; dtest try shows why`);
+  if (compared.size === 0 && (isGenerated || exchanges.size === 0))
+    return lack('no read was compared across a fault or on a replica');
+  if (isGenerated && !hasSeenWrite(transcript))
+    return lack('no accepted write changed a compared read; list reads by POST in `api.reads`');
+  const summary = `${plural(compared.size, 'read')} kept their answers; ${count(accepted)} of ${plural(sent, 'write')} were accepted`;
+  return { checker, valid: 'valid', summary, details };
+}
+
+function createViolation(findings: readonly Finding[], controls: Controls): Verdict {
+  const parts = findings.map(({ summary, operation, steps, requests, declaration }): Verdict => {
+    const script = JSON.parse(JSON.stringify(controls.toScript(steps))) as JsonObject;
+    const rule = `answers differ after ${operation}`;
+    const witness = { anomaly: 'changed answer' };
+    return {
+      checker,
+      valid: 'invalid',
+      summary,
+      details: { rule, witness, requests, declaration, script },
+    };
+  });
+  const [first] = parts as [Verdict];
+  return parts.length === 1 ? first : { checker, valid: 'invalid', summary: first.summary, parts };
+}

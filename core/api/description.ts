@@ -1,0 +1,105 @@
+// What the workload `api` knows about a service, whichever format described it.
+import type { Node } from '../cluster/cluster.ts';
+import type { Json } from '../json.ts';
+import type { Clock } from '../time/clock.ts';
+
+export const apiWorkloadName = 'api';
+
+/** The two operations of its histories. Their values have the requests. */
+export const apiOps = { read: 'api-read', write: 'api-write' } as const;
+
+/** The values that a part of a request may have. Shapes may form cycles. */
+export type Shape =
+  | { readonly kind: 'constant'; readonly values: readonly Json[] }
+  | Leaf
+  | { readonly kind: 'choice'; readonly options: readonly Shape[] }
+  | { readonly kind: 'list'; readonly item: Shape; readonly minItems: number }
+  | { readonly kind: 'record'; readonly fields: readonly Field[] };
+
+/** A value that comes from a small pool, or from an earlier response. */
+export interface Leaf {
+  readonly kind: 'leaf';
+  /** A `name` identifies an object, as in a URL. A `word` may also be a symbol of a command language. */
+  readonly type: 'name' | 'string' | 'word' | 'integer' | 'number' | 'boolean';
+  /** They are tried before the values of the pool. */
+  readonly examples?: readonly Json[];
+  /** How a value of the pool is written. Default: as it is. */
+  readonly encoding?: 'base64' | 'decimal';
+  /** The limits of a number, or of the length of a text. */
+  readonly min?: number | undefined;
+  readonly max?: number | undefined;
+}
+
+export interface Field {
+  readonly name: string;
+  readonly shape: Shape;
+  /** A `usual` field comes from an example, which does not say whether it is required. */
+  readonly presence: 'required' | 'usual' | 'optional';
+  /** Further words for what it identifies, such as the segment of a URL that precedes it. */
+  readonly context?: string | undefined;
+  /** The list of the same record whose length it states. */
+  readonly lengthOf?: string | undefined;
+}
+
+export interface ApiOperation {
+  /** Such as `GET /cards/{cardId}` or `XGROUP CREATE`. */
+  readonly name: string;
+  /** Operations of a group act on the same kind of object. */
+  readonly group: string;
+  /** Whether it acts on the objects of all groups. */
+  readonly isGeneric?: boolean;
+  /** The segments of its URL, with `{}` for each parameter. Empty if it has no URL. */
+  readonly path: readonly string[];
+  readonly isRead: boolean;
+  readonly shape: Shape;
+}
+
+export interface ApiDescription {
+  readonly operations: readonly ApiOperation[];
+  /** The operations that dtest never sends, each with the reason as a clause. */
+  readonly omitted: readonly { readonly name: string; readonly reason: string }[];
+}
+
+/** A request whose arguments have the shape of its operation. */
+export interface ApiRequest {
+  readonly operation: string;
+  readonly args: Json;
+}
+
+export interface ApiAnswer {
+  /** As in HTTP, or 0 if no response arrived. The body is then the error. */
+  readonly status: number;
+  readonly body: Json;
+  /** The last segment of the `Location` header. */
+  readonly createdId?: string;
+}
+
+export function isAccepted(answer: ApiAnswer | undefined): boolean {
+  return answer !== undefined && answer.status >= 200 && answer.status < 300;
+}
+
+/** Whether the node has said nothing about its data, as while it starts or has no leader. */
+export function isUnavailable({ status }: ApiAnswer): boolean {
+  return [0, 502, 503, 504].includes(status);
+}
+
+/** Sends one request at a time to one node. */
+export interface ApiConnection extends Disposable {
+  /** Never rejects. */
+  send(request: ApiRequest): Promise<ApiAnswer>;
+}
+
+export interface ApiConnectOptions {
+  readonly timeoutMs: number;
+  readonly clock: Clock;
+}
+
+export interface ApiDriver {
+  /** The fields that the user has declared to differ by design, each as `FIELD` or `OPERATION FIELD`. */
+  readonly ignored: readonly string[];
+  /** Asks the node only if the service describes itself. */
+  describe(connection: ApiConnection): Promise<ApiDescription>;
+  connect(node: Node, options: ApiConnectOptions): ApiConnection;
+  /** Returns a request as a user would write it. */
+  format(request: ApiRequest): string;
+}

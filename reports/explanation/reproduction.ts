@@ -1,0 +1,39 @@
+// The story of a violation that comes with the fewest requests that show it.
+import type { Reproduction } from '../../core/verdict/cause.ts';
+import { findReproduction } from '../../diagnosis/reproduction.ts';
+import type { Scene } from '../../diagnosis/scene.ts';
+import type { Explanation } from './explanation.ts';
+
+export function explainReproduction({
+  part,
+  results,
+  settings = [],
+}: Scene): Explanation | undefined {
+  const reproduction = findReproduction(part);
+  if (reproduction === undefined) return undefined;
+  const others = (results.causes ?? []).filter(
+    ({ violation }) => violation.summary !== part.summary,
+  );
+  const mainNotes = others.map(({ violation }) => `Also invalid: ${violation.summary}`);
+  const notes = [adviseDeclaration(reproduction), ...mainNotes];
+  const title = 'These requests have shown it again on new processes';
+  return {
+    schema: 1,
+    headline: results.reason ?? results.verdict.summary,
+    summary: part.summary,
+    atNs: 0,
+    lead: { paragraphs: [], stacks: [{ title, stack: reproduction.requests }] },
+    reproduction,
+    steps: [],
+    notes,
+    mainNotes,
+    leaders: [],
+    story: [`${title}:`, ...reproduction.requests, ...notes],
+    settings,
+    nodes: [],
+  };
+}
+
+export function adviseDeclaration({ declaration }: Reproduction): string {
+  return `If this is intended, add to \`api\`: ${declaration}`;
+}

@@ -1,0 +1,52 @@
+// The phases of the workload `api`. Its steps heal each fault and read everything back, so they replace both
+// the main phase and the recovery check.
+import type { ApiDescription } from '../../core/api/description.ts';
+import { type Execution, collectExecution } from '../execution.ts';
+import { finishPhase, inapplicable, unfinished } from '../phases/outcomes.ts';
+import { type Recording, finishRecording } from '../phases/recording.ts';
+import { Rounds } from './rounds.ts';
+import { Sequence } from './sequence.ts';
+import { ClusterFailure } from './step-faults.ts';
+
+export async function runApiPhases(run: Recording): Promise<Execution> {
+  const { test, cluster, recorder, observer, meter, earlyStop } = run;
+  const { api: driver } = test.system.driver;
+  if (driver === undefined) throw new Error(`expected ${test.system.name} to have an \`api\``);
+  // Plans refuse the other worlds, but a saved plan can be moved to one.
+  if (cluster.isIsolated !== true)
+    throw new Error(
+      `expected nodes without a route out for the workload api, got --world ${cluster.world}`,
+    );
+  meter.enter('running', { recorder, observer });
+  await observer.look();
+  using sequence = new Sequence(run, driver);
+  const { script } = test.plan;
+  let description: ApiDescription | undefined;
+  let problem: string | undefined;
+  try {
+    if (script === undefined) {
+      description = await driver.describe(sequence.requester.connect(sequence.getWriter()));
+      await new Rounds(run, sequence, description.operations).perform();
+    }
+    if (script !== undefined) await sequence.waitUntilServing();
+    for (const step of script?.steps ?? []) {
+      if (!earlyStop.signal.aborted) await sequence.perform(step);
+    }
+  } catch (error) {
+    if (!(error instanceof ClusterFailure)) throw error;
+    problem = error.message;
+  }
+  const main = { mainEndNs: recorder.nowNs(), unissued: 0 };
+  const healing = earlyStop.signal.aborted ? unfinished : finishPhase(problem ?? null);
+  const aftermath = {
+    phases: { healing, resume: inapplicable, finalReads: inapplicable },
+    facts: {},
+  };
+  const measurements = await finishRecording(run, aftermath);
+  meter.enter('stopping');
+  const finalChecks = { outcome: inapplicable };
+  return {
+    ...collectExecution(run, { main, aftermath, catchUp: inapplicable, measurements, finalChecks }),
+    api: { transcript: sequence.getTranscript(problem), description },
+  };
+}

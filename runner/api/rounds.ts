@@ -1,0 +1,169 @@
+// Generates the steps of a run. Each planned fault is a round: some writes, reads of what they may have
+// changed, the fault, and the same reads again.
+import type { ApiOperation, ApiRequest } from '../../core/api/description.ts';
+import { type ScriptedFault, type ScriptedRequest, isCrash } from '../../core/api/script.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { type Rng, rngOf } from '../../core/math/rng.ts';
+import { RequestSource, type Send } from '../../workloads/api/requests.ts';
+import type { RunContext } from '../run-context.ts';
+import type { Sequence } from './sequence.ts';
+
+/** The accepted writes of a round. Short rounds keep the effect of each, and long ones reach deeper states. */
+const roundLengths = [8, 20, 40, 60];
+/** Before the reads, work in the background gets this long to finish. */
+const quietMs = { virtual: 1200, real: 300 };
+/** In virtual time, some rounds let a minute pass, so that lifetimes have visibly run down. */
+const longPauseMs = 65_000;
+/** The share of those rounds. Nodes that talk to each other are expensive to simulate for that long. */
+const longPauseShares = { alone: 0.2, cluster: 0.02 };
+/** A crash that waits for a long request falls back to any request after this many writes. */
+const maxArmedWrites = 100;
+/** The faults that restart a process without needing anything else. */
+const restarts = ['kill', 'stop', 'restart', 'power'];
+
+export class Rounds {
+  readonly #run: RunContext;
+  readonly #sequence: Sequence;
+  readonly #rng: Rng;
+  readonly #source: RequestSource;
+  #nextId = 1;
+  #writes = 0;
+
+  constructor(run: RunContext, sequence: Sequence, operations: readonly ApiOperation[]) {
+    this.#run = run;
+    this.#sequence = sequence;
+    this.#rng = rngOf(run.test.plan.seed, 'api');
+    this.#source = new RequestSource(operations, this.#rng.split('requests'));
+  }
+
+  async perform(): Promise<void> {
+    const { faults } = this.#run.test.plan;
+    const fault = restarts.flatMap((name) => faults.filter(({ kind }) => kind === name))[0];
+    await this.#sequence.perform({
+      kind: 'survey',
+      id: this.#nextId++,
+      reads: this.#number(this.#source.listFirstReads()),
+      fault,
+    });
+    for (const each of faults.length > 0 ? faults : [undefined]) {
+      if (this.#run.earlyStop.signal.aborted) return;
+      if (each !== undefined && isCrash(each)) await this.#crash(each);
+      else await this.#compare(each);
+    }
+  }
+
+  async #compare(fault: ScriptedFault | undefined): Promise<void> {
+    const { hasVirtualTime } = worldTraits[this.#run.test.plan.world];
+    await this.#writeSome(this.#write);
+    if (fault?.kind === 'power') await this.#writeUntilUnsynced();
+    const share = longPauseShares[this.#run.cluster.nodes.length === 1 ? 'alone' : 'cluster'];
+    const virtualMs = this.#rng.float() < share ? longPauseMs : quietMs.virtual;
+    const durationMs = hasVirtualTime ? virtualMs : quietMs.real;
+    await this.#sequence.perform({ kind: 'pause', id: this.#nextId++, durationMs });
+    const reads = await this.#findReads();
+    // A restart of all nodes can repair a replica.
+    const hasReplicas = this.#sequence.listReplicas().length > 0;
+    for (const each of hasReplicas && fault !== undefined ? [undefined, fault] : [fault])
+      await this.#sequence.perform({
+        kind: 'compare',
+        id: this.#nextId++,
+        reads: this.#number(reads),
+        fault: each,
+      });
+  }
+
+  /** The sync of a later write would save one that has none, so a power loss should follow that one at once. */
+  async #writeUntilUnsynced(): Promise<void> {
+    const { programs } = this.#run.cluster;
+    if (programs === undefined) return;
+    using watch = programs.watchStorage(this.#sequence.getWriter().id);
+    await this.#writeSome(this.#write, () => !watch.endsInSync());
+  }
+
+  /** A request with more storage calls than usual may commit in parts, so most crashes wait for such a one. */
+  async #crash(fault: ScriptedFault): Promise<void> {
+    const counts: (readonly [operation: string, calls: number])[] = [];
+    await this.#writeSome(async (request) => {
+      using watch = this.#run.cluster.programs?.watchStorage(this.#sequence.getWriter().id);
+      const sent = await this.#write(request);
+      counts.push([request.operation, watch?.countCalls() ?? 0]);
+      return sent;
+    });
+    const stored = counts
+      .filter(([, calls]) => calls > 0)
+      .sort(([, one], [, other]) => one - other);
+    const [, usual = 1] = stored[Math.floor(stored.length / 3)] ?? [];
+    // An operation that is always long, such as a compaction, would otherwise get most crashes.
+    const long = new Map(stored.filter(([, calls]) => calls > usual));
+    const spared = [...long.keys()].filter(() => this.#rng.float() < 0.5);
+    const longest = Math.max(2 * usual, ...long.values());
+    const preferred = this.#rng.pick([
+      usual + 1,
+      usual + 1,
+      this.#rng.int(usual + 1, longest),
+      this.#rng.int(1, usual),
+    ]);
+    for (let turn = 0; turn < 2 * maxArmedWrites && !this.#run.earlyStop.signal.aborted; turn++) {
+      const isAimed = turn < maxArmedWrites;
+      const at = isAimed ? preferred : this.#rng.int(1, usual);
+      if (await this.#tryCrash(fault, at, isAimed ? spared : [])) return;
+    }
+  }
+
+  async #tryCrash(fault: ScriptedFault, at: number, spared: readonly string[]): Promise<boolean> {
+    let crashed: { readonly id: number; readonly write: ScriptedRequest } | undefined;
+    await this.#source.write(async (request) => {
+      if (crashed === undefined && spared.includes(request.operation)) return this.#write(request);
+      const write = { ...request, id: this.#nextId++ };
+      if (crashed !== undefined) return { id: write.id, answer: unsent };
+      const id = this.#nextId++;
+      if (await this.#sequence.crash({ kind: 'crash', id, write, at, fault }))
+        crashed = { id, write };
+      // A write that was interrupted has not hung.
+      return { id: write.id, answer: crashed === undefined ? this.#getAnswer(write.id) : unsent };
+    });
+    if (crashed === undefined) return false;
+    const reads = this.#number(await this.#findReads());
+    await this.#sequence.readAfterCrash({ kind: 'crash', ...crashed, at, fault, reads });
+    return true;
+  }
+
+  async #writeSome(send: Send, isDone = () => false): Promise<void> {
+    const { test, earlyStop } = this.#run;
+    const limit = test.plan.ops === 0 ? Infinity : test.plan.ops;
+    const scale = Math.max(1, this.#source.countFocused() / 8);
+    let left = Math.ceil(this.#rng.pick(roundLengths) * scale);
+    for (let tries = 20 + 4 * left; left > 0 && tries > 0; tries--) {
+      if (earlyStop.signal.aborted || this.#writes >= limit || isDone()) return;
+      if (await this.#source.write(send)) left--;
+    }
+  }
+
+  readonly #write: Send = async (request) => {
+    const id = this.#nextId++;
+    this.#writes++;
+    await this.#sequence.perform({ kind: 'write', id, ...request });
+    return { id, answer: this.#getAnswer(id) };
+  };
+
+  #getAnswer(id: number) {
+    return this.#sequence.requester.exchanges.get(id)?.answers[0] ?? unsent;
+  }
+
+  #findReads(): Promise<ApiRequest[]> {
+    const { requester } = this.#sequence;
+    return this.#source.findReads(async (request) => {
+      const read = { ...request, id: this.#nextId++ };
+      return {
+        id: read.id,
+        answer: await requester.send(this.#sequence.getWriter(), read, 'read'),
+      };
+    });
+  }
+
+  #number(reads: readonly ApiRequest[]): ScriptedRequest[] {
+    return reads.map((read) => ({ ...read, id: this.#nextId++ }));
+  }
+}
+
+const unsent = { status: 409, body: null };

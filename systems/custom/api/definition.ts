@@ -1,0 +1,35 @@
+import { isObject } from '../../../core/json.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
+import type { HttpHeaders } from '../clients/http-headers.ts';
+import { arrayOf, isString, shape } from '../shapes.ts';
+
+/** The API of a service, with what its description does not say. */
+export interface ApiDefinition {
+  /** An OpenAPI file, a `.http` file of example requests, or `redis`. */
+  readonly description: string;
+  /** Further operations that change nothing, such as `POST /search`. `*` stands for any text. */
+  readonly reads?: readonly string[];
+  /** Operations that are never sent, such as `POST /admin/*`. */
+  readonly without?: readonly string[];
+  /** Fields that differ by design: of all operations, as in `seen-time`, or of one, as in `GET /jobs/{id} worker`. */
+  readonly ignore?: readonly string[];
+  /** Headers of every request. Default: those of an `http` client. */
+  readonly headers?: HttpHeaders;
+}
+
+const lists = ['reads', 'without', 'ignore'];
+
+export const apiShape = shape(
+  "a file such as './openapi.json', 'redis', or an object with such a `description` and the lists `reads`, `without` and `ignore`",
+  isString,
+  (value) =>
+    isObject(value) &&
+    isString(value.description) &&
+    lists.every((name) => arrayOf(isString)(value[name] ?? [])),
+);
+
+export function expandApi(api: string | ApiDefinition): ApiDefinition {
+  if (typeof api === 'string') return { description: api };
+  assertKnown(Object.keys(api), ['description', ...lists, 'headers'], 'fields of `api`');
+  return api;
+}

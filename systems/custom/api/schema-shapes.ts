@@ -1,0 +1,150 @@
+// Converts the JSON schemas of OpenAPI 2, 3.0 and 3.1 to shapes. The service, and not its schema, decides
+// which requests are valid, so constraints such as `pattern` and `not` are left to learning.
+import { isOutwardField, looksOutward } from '../../../core/api/addresses.ts';
+import type { Field, Leaf, Shape } from '../../../core/api/description.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
+
+/** Values that no pool has. Times lie far ahead, so that nothing expires. */
+const formatted: Readonly<Record<string, readonly Json[]>> = {
+  'date-time': ['2100-01-01T00:00:00Z', '2100-06-01T12:30:00Z'],
+  date: ['2100-01-01', '2100-06-01'],
+  uuid: ['00000000-0000-4000-8000-000000000001', '00000000-0000-4000-8000-000000000002'],
+};
+
+const text: Leaf = { kind: 'leaf', type: 'string' };
+const anyValue: Shape = { kind: 'choice', options: [text, { kind: 'leaf', type: 'integer' }] };
+
+/** A required field of a schema would need an address or a path. */
+export class OutwardField extends Error {}
+
+/** The converter of one description, whose references have been replaced with their targets. */
+export class SchemaShapes {
+  readonly #shapes = new Map<JsonObject, Shape | OutwardField>();
+
+  /** Returns undefined for an optional field that must not be generated. Throws `OutwardField` for a required one. */
+  toField(name: string, schema: Json | undefined, isRequired: boolean): Field | undefined {
+    try {
+      // A switch such as `usePath` names nothing.
+      const isSwitch = isObject(schema) && (schema.type === 'boolean' || schema.enum !== undefined);
+      if (!isSwitch && isOutwardField(name)) throw new OutwardField(name);
+      return {
+        name,
+        shape: this.toShape(schema, name),
+        presence: isRequired ? 'required' : 'optional',
+      };
+    } catch (error) {
+      if (isRequired || !(error instanceof OutwardField)) throw error;
+      return undefined;
+    }
+  }
+
+  toShape(schema: Json | undefined, name: string): Shape {
+    if (!isObject(schema)) return anyValue;
+    const known = this.#shapes.get(schema);
+    if (known instanceof OutwardField) throw known;
+    if (known !== undefined) return known;
+    // A schema may contain itself, and then finds this choice, which gets its option later.
+    const options: Shape[] = [];
+    this.#shapes.set(schema, { kind: 'choice', options });
+    try {
+      const shape = this.#convert(mergeParts(schema), name);
+      options.push(shape);
+      this.#shapes.set(schema, shape);
+      return shape;
+    } catch (error) {
+      if (error instanceof OutwardField) this.#shapes.set(schema, error);
+      options.push({ kind: 'constant', values: [null] });
+      throw error;
+    }
+  }
+
+  #convert(schema: JsonObject, name: string): Shape {
+    const values = schema.const === undefined ? toList(schema.enum) : [schema.const];
+    if (values.length > 0) return { kind: 'constant', values };
+    const alternatives = toList(schema.oneOf ?? schema.anyOf);
+    if (alternatives.length > 0) return this.#convertChoice(schema, alternatives, name);
+    const type = toList(schema.type).find((each) => each !== 'null') ?? schema.type;
+    if (type === 'null') return { kind: 'constant', values: [null] };
+    if (type === 'array' || schema.items !== undefined) {
+      const minItems = Math.min(toNumber(schema.minItems) ?? 0, 8);
+      return { kind: 'list', item: this.toShape(schema.items, name), minItems };
+    }
+    if (type === 'object' || (schema.properties ?? schema.additionalProperties) !== undefined)
+      return this.#convertRecord(schema);
+    if (isOutwardField('', toFormat(schema))) throw new OutwardField(name);
+    return type === undefined ? anyValue : toLeaf(schema, type);
+  }
+
+  #convertChoice(schema: JsonObject, alternatives: readonly Json[], name: string): Shape {
+    const { oneOf: _, anyOf: __, ...common } = schema;
+    const options = alternatives
+      .filter((each) => !isObject(each) || each.type !== 'null')
+      .map((each) => (common.properties === undefined ? each : { allOf: [common, each] }))
+      .flatMap((each) => this.toField('', each, false)?.shape ?? []);
+    if (options.length === 0) throw new OutwardField(name);
+    return { kind: 'choice', options };
+  }
+
+  #convertRecord({ properties, required, additionalProperties }: JsonObject): Shape {
+    const declared = Object.entries(isObject(properties) ? properties : {});
+    if (declared.length === 0 && properties === undefined && additionalProperties !== false) {
+      // Most stores of free-form documents need an ID.
+      const names = isObject(additionalProperties) ? ['a', 'b'] : ['id', 'a', 'b'];
+      const fields = names.flatMap((each) => this.toField(each, additionalProperties, false) ?? []);
+      return { kind: 'record', fields };
+    }
+    const fields = declared
+      .filter(([, part]) => !isObject(part) || part.readOnly !== true)
+      .flatMap(([each, part]) => this.toField(each, part, toList(required).includes(each)) ?? []);
+    return { kind: 'record', fields };
+  }
+}
+
+/** Replaces `allOf` with one schema that has the properties of all parts. */
+function mergeParts(schema: JsonObject, outer: readonly JsonObject[] = []): JsonObject {
+  const { allOf, ...own } = schema;
+  const parts = toList(allOf)
+    .filter(isObject)
+    .filter((part) => !outer.includes(part))
+    .map((part) => mergeParts(part, [...outer, schema]));
+  return [...parts, own].reduce((all: JsonObject, part) => {
+    const properties = [all.properties, part.properties].filter(isObject);
+    return {
+      ...all,
+      ...part,
+      required: [...toList(all.required), ...toList(part.required)],
+      ...(properties.length === 2 && { properties: { ...properties[0], ...properties[1] } }),
+    };
+  }, {});
+}
+
+function toLeaf(schema: JsonObject, type: Json): Leaf {
+  const format = toFormat(schema);
+  const examples = [
+    ...(formatted[format] ?? []),
+    schema.example,
+    ...toList(schema.examples),
+  ].filter((each): each is Json =>
+    typeof each === 'string' ? !looksOutward(each) : typeof each === 'number',
+  );
+  if (type === 'boolean') return { kind: 'leaf', type };
+  const limits = { min: toNumber(schema.minimum), max: toNumber(schema.maximum) };
+  if (type === 'integer' || type === 'number') return { kind: 'leaf', type, examples, ...limits };
+  // Protocol Buffers write a 64-bit integer as a string.
+  if (/^u?int\d+$/.test(format)) return { kind: 'leaf', type: 'integer', encoding: 'decimal' };
+  if (format === 'byte' || schema.contentEncoding === 'base64')
+    return { ...text, encoding: 'base64' };
+  return { ...text, examples, min: toNumber(schema.minLength), max: toNumber(schema.maxLength) };
+}
+
+function toFormat({ format }: JsonObject): string {
+  return typeof format === 'string' ? format : '';
+}
+
+function toNumber(value: Json | undefined): number | undefined {
+  return typeof value === 'number' ? value : undefined;
+}
+
+export function toList(value: Json | undefined): readonly Json[] {
+  return Array.isArray(value) ? (value as readonly Json[]) : [];
+}

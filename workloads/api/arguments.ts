@@ -1,0 +1,296 @@
+// Draws the arguments of requests, and learns from the answers which choices a service accepts.
+//
+// Diverse values would never meet at the same object, so the pools are tiny, and their first values are by
+// far the most frequent. Each decision, such as a value or the presence of a field, has a record of how
+// often its options were accepted. A refusal counts against all decisions of its request, but only a wrong
+// one keeps failing. Nothing here knows a service or an operation.
+import type { ApiOperation, Leaf, Shape } from '../../core/api/description.ts';
+import type { Json } from '../../core/json.ts';
+import type { Rng } from '../../core/math/rng.ts';
+import { type KnownValue, type KnownValues, type Label, estimateRelation } from './known-values.ts';
+
+const texts = ['a', 'b', '1', '0', 'c', '', '2', '-1', 'é x', 'x'.repeat(70)];
+
+const pools: Readonly<Record<Leaf['type'], readonly Json[]>> = {
+  name: ['a', 'b', 'c', '1'],
+  string: texts,
+  word: [...texts, '1.5', ...'*$>+-<=(#%&?@[^_~!'.split('')],
+  integer: [1, 0, 2, 10, 100_000, 3, -1, 1000],
+  number: [1, 0, 1.5, 2, -1, 0.1, 1e17],
+  boolean: [true, false],
+};
+
+/** The records that a request may nest, apart from those that it must. */
+const maxDepth = 6;
+
+interface Score {
+  accepted: number;
+  tried: number;
+}
+
+interface Option<Value> {
+  readonly key: string;
+  readonly value: Value;
+  /** Its weight before anything is known. */
+  readonly prior: number;
+}
+
+/** A place in the arguments of an operation. */
+interface Place extends Label {
+  readonly slot: string;
+  readonly path: readonly (string | number)[];
+}
+
+/** A value that was drawn for a leaf. */
+export interface DrawnLeaf {
+  readonly place: Place;
+  readonly shape: Leaf;
+  readonly literal?: Json;
+  readonly known?: KnownValue;
+  /** Whether later requests must not prefer it, although it is the newest. */
+  readonly isRare?: boolean;
+}
+
+export interface Draft {
+  readonly operation: ApiOperation;
+  readonly args: Json;
+  readonly scores: readonly Score[];
+  readonly leaves: readonly DrawnLeaf[];
+  /** Whether it needs the identifier of an object that does not exist yet. */
+  readonly isPremature: boolean;
+}
+
+interface Drawing {
+  readonly operation: ApiOperation;
+  /** The probability of an optional field. */
+  readonly fullness: number;
+  readonly scores: Score[];
+  readonly leaves: DrawnLeaf[];
+  isPremature: boolean;
+}
+
+export class ArgumentSource {
+  readonly #rng: Rng;
+  readonly #known: KnownValues;
+  readonly #scores = new Map<string, Map<string, Score>>();
+
+  constructor(rng: Rng, known: KnownValues) {
+    this.#rng = rng;
+    this.#known = known;
+  }
+
+  draw(operation: ApiOperation, fullness: number): Draft {
+    const drawing: Drawing = { operation, fullness, scores: [], leaves: [], isPremature: false };
+    const args = this.#drawShape(
+      operation.shape,
+      { slot: operation.name, name: '', path: [] },
+      drawing,
+    );
+    return { ...drawing, args };
+  }
+
+  learn({ operation, scores, leaves }: Draft, isAccepted: boolean): void {
+    for (const score of new Set(scores)) {
+      score.tried++;
+      score.accepted += Number(isAccepted);
+    }
+    for (const { place, literal, known, isRare = false } of leaves) {
+      if (known !== undefined) known.refusals = isAccepted ? 0 : known.refusals + 1;
+      if (!isAccepted || operation.isRead) continue;
+      const value = known !== undefined && known.reference === undefined ? known.value : literal;
+      if (typeof value === 'string' || typeof value === 'number')
+        this.#known.addLiteral(place.name, value);
+      if (typeof literal === 'string' && literal !== '' && !isRare)
+        this.#known.addSent(operation, place, literal);
+    }
+  }
+
+  /** Lists an accepted request once with each value that one of its leaves has never had. A refusal then blames that value alone. */
+  listVariations(draft: Draft, { place, shape }: DrawnLeaf): Draft[] {
+    return listLiterals(shape)
+      .filter(({ key }) => this.#getScore(place.slot, key).accepted === 0)
+      .map(({ key, value }) => ({
+        ...draft,
+        args: replaceAt(draft.args, place.path, value),
+        scores: [this.#getScore(place.slot, key)],
+        leaves: [{ place, shape, literal: value, isRare: true }],
+      }));
+  }
+
+  #drawShape(shape: Shape, place: Place, drawing: Drawing): Json {
+    const { slot, path } = place;
+    // A schema may require itself.
+    if (path.length > 3 * maxDepth) return null;
+    switch (shape.kind) {
+      case 'constant':
+        return this.#choose(slot, toEqualOptions(shape.values), drawing).value;
+      case 'leaf':
+        return this.#drawLeaf(shape, place, drawing);
+      case 'choice': {
+        const { key, value } = this.#choose(slot, toEqualOptions(shape.options), drawing);
+        if (slot.length > 1000) return null;
+        return this.#drawShape(value, { ...place, slot: `${slot}|${key}` }, drawing);
+      }
+      case 'list': {
+        const priors = path.length > maxDepth ? [1] : [1, 5, 2, 1];
+        const lengths = priors.map((prior, at) => ({
+          key: String(at),
+          value: Math.max(at, shape.minItems),
+          prior,
+        }));
+        const { value: length } = this.#choose(`${slot}#`, lengths, drawing);
+        return Array.from({ length }, (_, at) =>
+          this.#drawShape(
+            shape.item,
+            { ...place, slot: `${slot}[]`, path: [...path, at] },
+            drawing,
+          ),
+        );
+      }
+      case 'record':
+        return this.#drawRecord(shape, place, drawing);
+    }
+  }
+
+  #drawRecord(
+    { fields }: Shape & { kind: 'record' },
+    { slot, path }: Place,
+    drawing: Drawing,
+  ): Json {
+    const record: Record<string, Json> = {};
+    // Of many optional fields, one is nearly always wrong.
+    const share = Math.min(drawing.fullness, 3 / fields.length);
+    for (const { name, shape, presence, context } of fields) {
+      const own = { slot: `${slot} ${name}`, name, context, path: [...path, name] };
+      const prior = presence === 'usual' ? 0.5 + drawing.fullness / 2 : share;
+      const options = [
+        { key: 'present', value: true, prior: path.length < maxDepth ? prior : 0 },
+        { key: 'absent', value: false, prior: 1 - prior },
+      ];
+      if (presence === 'required' || this.#choose(`${own.slot}?`, options, drawing).value)
+        record[name] = this.#drawShape(shape, own, drawing);
+    }
+    for (const { name, lengthOf = '' } of fields) {
+      const list = record[lengthOf];
+      if (Array.isArray(list)) record[name] = list.length;
+    }
+    return record;
+  }
+
+  #drawLeaf(shape: Leaf, place: Place, drawing: Drawing): Json {
+    const { operation } = drawing;
+    const literals = listLiterals(shape);
+    const isAccepted = ({ key }: { key: string }): boolean =>
+      this.#getScore(place.slot, key).accepted > 0;
+    const refused = literals.filter(
+      (each) => !isAccepted(each) && this.#getScore(place.slot, each.key).tried > 0,
+    );
+    // A field that refuses most values takes the words of a language, of which none is rare.
+    const isSelective = shape.type === 'word' && 2 * refused.length > literals.length;
+    const options: Option<Json | readonly KnownValue[]>[] = literals.map((each) =>
+      isSelective && isAccepted(each) ? { ...each, prior: Math.max(each.prior, 0.4) } : each,
+    );
+    for (const source of shape.type === 'boolean' ? [] : this.#known.list()) {
+      const values = source.values.filter(({ value }) => fits(value, shape));
+      const relation = estimateRelation(place, operation, source);
+      // The names may mislead, so an identifier in a URL sometimes comes from any answer.
+      const guess = shape.type === 'name' && !source.isSent ? 0.02 : 0;
+      const prior = Math.max(relation, isAccepted(source) ? 1 : guess);
+      const isAlive = values.some(({ refusals }) => refusals < 3);
+      if (values.length > 0 && prior > 0)
+        options.push({ key: source.key, value: values, prior: isAlive ? prior : prior / 20 });
+    }
+    const chosen = this.#choose(place.slot, options, drawing);
+    if (literals.some(({ key }) => key === chosen.key)) {
+      const triedLiterals = literals.reduce(
+        (sum, { key }) => sum + this.#getScore(place.slot, key).tried,
+        0,
+      );
+      drawing.isPremature ||=
+        shape.type === 'name' && triedLiterals >= 3 && !literals.some(isAccepted);
+      drawing.leaves.push({ place, shape, literal: chosen.value as Json });
+      return chosen.value as Json;
+    }
+    const known = this.#pickKnown(chosen.value as readonly KnownValue[], operation.isRead);
+    drawing.leaves.push({ place, shape, known });
+    return known.reference ?? known.value;
+  }
+
+  /** A write prefers the newest object that still exists. Reads must cover all of them. */
+  #pickKnown(values: readonly KnownValue[], isRead: boolean): KnownValue {
+    return pickWeighted(
+      values,
+      ({ refusals }, at) => 0.3 ** Math.min(refusals, 4) / (isRead ? 1 : values.length - at),
+      this.#rng,
+    );
+  }
+
+  #choose<Value>(slot: string, options: readonly Option<Value>[], drawing: Drawing): Option<Value> {
+    const weigh = ({ key, prior }: Option<Value>): number => {
+      const { accepted, tried } = this.#getScore(slot, key);
+      return prior * ((accepted + 0.5) / (tried + 1)) ** 2;
+    };
+    const chosen = pickWeighted(options, weigh, this.#rng);
+    drawing.scores.push(this.#getScore(slot, chosen.key));
+    return chosen;
+  }
+
+  #getScore(slot: string, key: string): Score {
+    const scores = this.#scores.get(slot) ?? new Map<string, Score>();
+    const score = scores.get(key) ?? { accepted: 0, tried: 0 };
+    this.#scores.set(slot, scores.set(key, score));
+    return score;
+  }
+}
+
+function toEqualOptions<Value>(values: readonly Value[]): Option<Value>[] {
+  return values.map((value, at) => ({ key: String(at), value, prior: 1 }));
+}
+
+function listLiterals(shape: Leaf): Option<Json>[] {
+  const { type, examples = [], encoding, min = -Infinity, max = Infinity } = shape;
+  const fit = (value: Json): Json => {
+    if (typeof value === 'number') return Math.min(max, Math.max(min, value));
+    if (typeof value !== 'string') return value;
+    return value.padEnd(Math.min(min, 100), value.at(-1) ?? 'a').slice(0, Math.min(max, 100));
+  };
+  const encode = (value: Json): Json => {
+    if (encoding === 'decimal') return JSON.stringify(value);
+    return encoding === 'base64' && typeof value === 'string' ? btoa(value) : value;
+  };
+  const values = new Set([...examples, ...pools[type].map(fit).map(encode)]);
+  return [...values].map((value, rank) => {
+    const usual = type === 'boolean' ? 1 : (rank + 1) ** -1.3;
+    return {
+      key: `=${JSON.stringify(value)}`,
+      value,
+      prior: rank < examples.length ? 3 * usual : usual,
+    };
+  });
+}
+
+function fits(value: string | number, { type, encoding }: Leaf): boolean {
+  if (type === 'name') return true;
+  if (encoding === 'decimal') return /^\d+$/.test(String(value));
+  return (typeof value === 'number') === (type === 'integer' || type === 'number');
+}
+
+function replaceAt(tree: Json | undefined, [key, ...rest]: Place['path'], value: Json): Json {
+  if (key === undefined || typeof tree !== 'object' || tree === null) return value;
+  if (Array.isArray(tree))
+    return (tree as readonly Json[]).map((item, at) =>
+      at === key ? replaceAt(item, rest, value) : item,
+    );
+  const fields = tree as Readonly<Record<string, Json>>;
+  return { ...fields, [key]: replaceAt(fields[key], rest, value) };
+}
+
+export function pickWeighted<Item>(
+  items: readonly Item[],
+  weigh: (item: Item, at: number) => number,
+  rng: Rng,
+): Item {
+  const weights = items.map(weigh);
+  let left = rng.float() * weights.reduce((sum, weight) => sum + weight, 0);
+  return items.find((_, at) => (left -= weights[at] ?? 0) < 0) ?? rng.pick(items);
+}

@@ -1,0 +1,205 @@
+// Chooses the requests of one run. It learns only within that run, so that a seed needs nothing else to repeat.
+import {
+  type ApiAnswer,
+  type ApiOperation,
+  type ApiRequest,
+  isAccepted,
+} from '../../core/api/description.ts';
+import type { Rng } from '../../core/math/rng.ts';
+import { ArgumentSource, type Draft, pickWeighted } from './arguments.ts';
+import { KnownValues } from './known-values.ts';
+
+/** Sends a request, and resolves with its ID and its answer. */
+export type Send = (
+  request: ApiRequest,
+) => Promise<{ readonly id: number; readonly answer: ApiAnswer }>;
+
+/** A run that spreads over more writes than this seldom combines the few that a bug needs. */
+const maxWritesInFocus = 20;
+/** The share of accepted writes that are repeated with another value. */
+const variedShare = 0.2;
+const maxReads = 120;
+
+export class RequestSource {
+  readonly #rng: Rng;
+  readonly #known = new KnownValues();
+  readonly #arguments: ArgumentSource;
+  readonly #operations: readonly ApiOperation[];
+  readonly #weights: Map<ApiOperation, number>;
+  readonly #counts = new Map<ApiOperation, Record<'tried' | 'accepted' | 'idle', number>>();
+  /** The recent share of accepted writes whose answer says that they found nothing to change. */
+  #idleness = 0;
+  /** The fields whose whole pool has been tried, or need not be. */
+  readonly #swept = new Set<string>();
+  /** The reads that have been accepted, by their text. They may find an object that was deleted since. */
+  readonly #earlierReads = new Map<string, ApiRequest>();
+
+  constructor(operations: readonly ApiOperation[], rng: Rng) {
+    this.#rng = rng;
+    this.#operations = operations;
+    this.#arguments = new ArgumentSource(rng, this.#known);
+    this.#weights = weighWrites(operations, rng);
+  }
+
+  /** How many operations the run concentrates on. */
+  countFocused(): number {
+    return [...this.#weights.values()].filter((weight) => weight >= 1).length;
+  }
+
+  /** Sends a write, and sometimes variations of it. Resolves with whether it was accepted. */
+  async write(send: Send): Promise<boolean> {
+    const draft = this.#drawWrite();
+    if (draft === undefined || !(await this.#send(draft, send))) return false;
+    await this.#vary(draft, send);
+    return true;
+  }
+
+  /** Lists one read of each operation, for a system without data. */
+  listFirstReads(): ApiRequest[] {
+    const reads = this.#operations.filter(({ isRead }) => isRead);
+    return reads.map((operation) => toRequest(this.#arguments.draw(operation, 0)));
+  }
+
+  /** Sends reads of everything that the writes so far may have changed, and resolves with those worth repeating. */
+  async findReads(send: Send): Promise<ApiRequest[]> {
+    const written = new Set(
+      [...this.#counts].flatMap(([{ group }, { accepted }]) => (accepted > 0 ? group : [])),
+    );
+    const isRelevant = ({ group, isGeneric }: ApiOperation): boolean =>
+      isGeneric === true ||
+      written.has(group) ||
+      !this.#operations.some((other) => other.group === group && !other.isRead);
+    const all = this.#operations.filter(({ isRead }) => isRead);
+    const operations = all.length <= maxWritesInFocus ? all : all.filter(isRelevant);
+    const draws = Math.min(24, Math.ceil((2 * maxReads) / operations.length));
+    const sent = new Set<string>();
+    const found = new Map<string, ApiRequest>();
+    for (const operation of operations) {
+      for (let turn = 0; turn < draws; turn++) {
+        const draft = this.#arguments.draw(operation, this.#rng.pick([0, 0.2, 0.5]));
+        const request = toRequest(draft);
+        const text = JSON.stringify(request);
+        if (draft.isPremature || sent.has(text) || this.#earlierReads.has(text)) continue;
+        const isFirst = sent.add(text).size === 1 || turn === 0;
+        const { answer } = await send(request);
+        this.#arguments.learn(draft, isAccepted(answer));
+        if (isAccepted(answer) || (isFirst && answer.status !== 0)) found.set(text, request);
+      }
+    }
+    for (const [text, request] of found) this.#earlierReads.set(text, request);
+    return selectEvenly([...this.#earlierReads.values()].reverse(), maxReads);
+  }
+
+  #drawWrite(): Draft | undefined {
+    const operations = [...this.#weights.keys()];
+    const weigh = (operation: ApiOperation): number => {
+      const { accepted = 0, tried = 0, idle = 0 } = this.#counts.get(operation) ?? {};
+      const weight = this.#weights.get(operation) ?? 0;
+      // An operation that is often refused needs more attempts, unless it seems to be hopeless.
+      const effort = accepted === 0 ? 2 / (1 + tried / 6) : Math.min(2, tried / accepted);
+      // A deletion is refused when nothing is left, and more attempts would keep it that way.
+      if (isDeletion(operation)) return weight * Math.min(1, effort);
+      if (weight === 0 || operation.isGeneric === true) return weight * effort;
+      // While most writes find nothing, those that are never idle must create the objects.
+      const creativity = accepted === 0 ? effort / 4 : (1 - idle / accepted) ** 4;
+      return weight * effort + 12 * this.#idleness ** 2 * creativity;
+    };
+    for (let turn = 1; operations.length > 0; turn++) {
+      const operation = pickWeighted(operations, weigh, this.#rng);
+      const draft = this.#arguments.draw(operation, this.#rng.pick([0.2, 0.4, 0.8]));
+      if (!draft.isPremature || turn > 20) return draft;
+    }
+    return undefined;
+  }
+
+  async #send(draft: Draft, send: Send, isVariation = false): Promise<boolean> {
+    const { operation } = draft;
+    const { id, answer } = await send(toRequest(draft));
+    const wasAccepted = isAccepted(answer);
+    this.#arguments.learn(draft, wasAccepted);
+    if (wasAccepted) this.#known.addAnswer(operation, id, answer);
+    // It may stream or block, and each further attempt would cost a timeout.
+    if (answer.status === 0) this.#weights.delete(operation);
+    if (isVariation) return wasAccepted;
+    const isIdle =
+      wasAccepted && ['0', 'null', 'false', '[]'].includes(JSON.stringify(answer.body));
+    const counts = this.#counts.get(operation) ?? { tried: 0, accepted: 0, idle: 0 };
+    this.#counts.set(operation, counts);
+    counts.tried++;
+    counts.accepted += Number(wasAccepted);
+    counts.idle += Number(isIdle);
+    if (wasAccepted) this.#idleness += (Number(isIdle) - this.#idleness) / 5;
+    return wasAccepted;
+  }
+
+  async #vary(draft: Draft, send: Send): Promise<void> {
+    for (const leaf of draft.leaves.filter(({ shape }) => shape.type === 'word')) {
+      if (this.#swept.has(leaf.place.slot)) continue;
+      this.#swept.add(leaf.place.slot);
+      // The last value is a symbol. A field that accepts it takes any text, and has no words to find.
+      const [last, ...others] = this.#arguments.listVariations(draft, leaf).reverse();
+      if (last === undefined || (await this.#send(last, send, true))) continue;
+      for (const other of others) await this.#send(other, send, true);
+    }
+    const leaves = draft.leaves.filter(
+      ({ shape }) => shape.type !== 'word' && shape.type !== 'name',
+    );
+    if (leaves.length === 0 || this.#rng.float() >= variedShare) return;
+    const variations = this.#arguments.listVariations(draft, this.#rng.pick(leaves));
+    if (variations.length > 0) await this.#send(this.#rng.pick(variations), send, true);
+  }
+}
+
+function isDeletion({ name }: ApiOperation): boolean {
+  return name.startsWith('DELETE ');
+}
+
+function toRequest({ operation, args }: Draft): ApiRequest {
+  return { operation: operation.name, args };
+}
+
+/** Keeps the first requests of every operation. */
+function selectEvenly(requests: readonly ApiRequest[], count: number): ApiRequest[] {
+  return [...Map.groupBy(requests, ({ operation }) => operation).values()]
+    .flatMap((same) => same.map((request, rank) => ({ request, rank })))
+    .sort((one, other) => one.rank - other.rank)
+    .slice(0, count)
+    .map(({ request }) => request);
+}
+
+/**
+ * Each run has one or two groups of a large API, and favors some of their operations (swarm testing, Groce
+ * et al. 2012). Otherwise a deletion or a compaction would always hide what the others have done.
+ */
+function weighWrites(operations: readonly ApiOperation[], rng: Rng): Map<ApiOperation, number> {
+  const writes = operations.filter(({ isRead }) => !isRead);
+  const specific = writes.filter(({ isGeneric }) => isGeneric !== true);
+  const isLarge = specific.length > maxWritesInFocus;
+  const groups = isLarge
+    ? [rng.pick(specific), ...(rng.float() < 0.3 ? [rng.pick(specific)] : [])]
+    : specific;
+  const inGroups = specific.filter(({ group }) => groups.some((each) => each.group === group));
+  const focused = rng.shuffle(inGroups).slice(0, 2 * maxWritesInFocus);
+  const others = writes.length - focused.length;
+  return new Map(
+    writes.map((operation) => {
+      const isSupplier =
+        !isDeletion(operation) && focused.some((each) => maySupply(operation, each));
+      if (isSupplier) return [operation, 1];
+      if (focused.includes(operation))
+        return [operation, rng.pick([0.05, 1, 1, 3]) * (isDeletion(operation) ? 0.25 : 1)];
+      // An object may need one of another group. The groups of a command language share only their keys.
+      const mayBeNeeded = operation.path.length > 0 && !isDeletion(operation);
+      if (operation.isGeneric === true) return [operation, 0.05];
+      return [operation, mayBeNeeded ? Math.min(0.5, focused.length / others / 4) : 0];
+    }),
+  );
+}
+
+/** Whether an operation may create the object in whose URL another one acts: `POST /a/{}/cards` for `/cards/{}`. */
+function maySupply({ path }: ApiOperation, other: ApiOperation): boolean {
+  const isNamed = path.at(-1)?.includes('{}') === true;
+  if (isNamed)
+    return path.length < other.path.length && path.every((each, at) => other.path[at] === each);
+  return other.path.some((each, at) => each === path.at(-1) && other.path[at + 1]?.includes('{}'));
+}
