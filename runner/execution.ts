@@ -46,6 +46,7 @@ export interface Execution extends Measurements {
   readonly clientNodes?: readonly NodeId[] | undefined;
   /** When dtest held clients back. Absent if the main phase was not recorded to its end. */
   readonly holds?: MainPhase['holds'] | undefined;
+  readonly quiet?: Aftermath['quiet'];
   /** How often Kubernetes restarted a container of a node. */
   readonly kubeletRestarts?: number | undefined;
   readonly disruptionBudgets?: readonly DisruptionBudget[] | undefined;
@@ -113,6 +114,7 @@ export function collectExecution(
     mainEndNs: main.mainEndNs,
     unissued: main.unissued,
     holds: main.holds,
+    quiet: aftermath.quiet,
     clientNodes: test.system.traits?.asksAllNodes === true ? undefined : workers.nodes,
     stall: main.stall,
     ignoresKeys: start.ignoresKeys,

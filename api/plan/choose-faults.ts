@@ -18,7 +18,6 @@ import { type Parts, getNemeses } from '../registry/parts.ts';
 import { whyTooFewNodes, whyFaultUnsupported } from '../worlds/compatibility.ts';
 import { findElectingRole, whyElectionsUnaimed } from './aimed-elections.ts';
 import { chooseUpgrade } from './choose-upgrade.ts';
-import { defaultTimeMs, hasDefaultFaults, isEndless, leadInMs } from './default-time.ts';
 import { removeExcludedFaults } from './excluded-faults.ts';
 import type { FaultSchedule } from './fault-schedule.ts';
 import {
@@ -54,14 +53,14 @@ type FaultDraft = Pick<
   Plan,
   'nemesis' | 'nemesisFile' | 'nemesisSchedule' | 'faults' | 'fullRestart' | 'clientLeader'
 > &
-  Partial<Pick<Plan, 'nemesisIntervalMs' | 'timeMs'>>;
+  Partial<Pick<Plan, 'nemesisIntervalMs'>>;
 
 /** Creates the fault fields of a plan. */
 export function chooseFaults(
   options: FaultOptions,
   context: FaultPlanContext,
 ): FaultDraft & Pick<Plan, 'nemesisIntensity' | 'upgrade'> {
-  const draft = draftWithLeadIn(options, context);
+  const draft = draftFaults(options, context);
   const upgrade = chooseUpgrade(options.upgradeTo ?? [], context.parts.system, {
     ...context,
     ...draft,
@@ -79,6 +78,7 @@ export function replaceFaults(plan: Plan, schedule: FaultSchedule, parts: Parts)
     nemesisFile: _file,
     nemesisSchedule: _schedule,
     fullRestart: _restart,
+    quietMs: _quiet,
     clientLeader: _leader,
     ...rest
   } = plan;
@@ -86,20 +86,6 @@ export function replaceFaults(plan: Plan, schedule: FaultSchedule, parts: Parts)
   const context = { ...plan, parts, intervalMs: plan.nemesisIntervalMs, swarm: null };
   const draft = draftFaults(options, { ...context, mode: plan.mode ?? 'safety' });
   return { ...rest, ...draft, ...(upgrade && draft.nemesis.includes('upgrade') && { upgrade }) };
-}
-
-/** The lead-in lengthens a default run, and takes no time that the faults of a shorter one need. */
-function draftWithLeadIn(options: FaultOptions, context: FaultPlanContext): FaultDraft {
-  const plain = draftFaults(options, context);
-  const faultsMs = context.timeMs - (options.time === undefined ? 0 : leadInMs);
-  const { workload, system } = context.parts;
-  const hasRoom =
-    faultsMs >= defaultTimeMs &&
-    isEndless({ workload: workload.name, ops: options.ops ?? 0 }, system);
-  if (!hasRoom || !hasDefaultFaults(plain)) return plain;
-  const draft = draftFaults(options, { ...context, timeMs: faultsMs });
-  const faults = draft.faults.map((fault) => ({ ...fault, atMs: leadInMs + fault.atMs }));
-  return { ...draft, faults, timeMs: leadInMs + faultsMs };
 }
 
 /** The faults of a run: the user's schedule, the requested kinds, or the defaults. */

@@ -5,15 +5,17 @@ import { formatRunCommand } from './command-line.ts';
 
 const plan = (choices: PlanChoices) => planBundled({ seed: 3, ...choices }, 'local');
 
-it('the lead-in of a default run takes nothing from its faults', () => {
-  const later = plan({ time: '30s' }).faults.map((each) => ({ ...each, atMs: each.atMs + 15_000 }));
-  expect(plan({})).toMatchObject({ timeMs: 45_000, faults: later, stopsEarly: true });
-  expect(plan({ time: '45s' })).toMatchObject({ timeMs: 45_000, faults: later });
+it('a default run begins its faults at once, and measures the system without them afterwards', () => {
+  expect(plan({})).toMatchObject({ timeMs: 30_000, quietMs: 1500, stopsEarly: true });
+  expect(plan({}).faults[0]?.atMs).toBe(1000);
+  expect(plan({ time: '60m' }).quietMs).toBe(10_000);
+  expect(plan({ time: '10s' })).not.toHaveProperty('quietMs');
+  expect(plan({ nemesis: 'kill' })).not.toHaveProperty('quietMs');
 });
 
 it.each<[PlanChoices, number, string | undefined]>([
-  [{}, 45_000, undefined],
-  [{ time: '30s' }, 30_000, '30s'],
+  [{}, 30_000, undefined],
+  [{ time: '30s' }, 30_000, undefined],
   [{ ops: 500 }, 30_000, undefined],
   [{ nemesis: 'kill' }, 30_000, undefined],
   [{ nemesis: 'kill', time: '45s' }, 45_000, '45s'],

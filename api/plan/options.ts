@@ -1,6 +1,5 @@
 import { intensities } from '../../core/faults/nemesis.ts';
 import type { Plan } from '../../core/run/run.ts';
-import type { System } from '../../core/system/system.ts';
 import { getDefaultNodes } from '../../core/system/system.ts';
 import { transportSetting, defaultTransport } from '../../core/system/transport.ts';
 import { policies } from '../../bundled/protocols/balancer/pool.ts';
@@ -24,14 +23,14 @@ import {
 } from './plan-flags.ts';
 import { describeFallbacks } from './run-option.ts';
 import { defaultLoad } from './swarm-profiles.ts';
-import { hasDefaultTime } from './default-time.ts';
+import { defaultTimeMs } from './default-time.ts';
 import { formatValueSizes } from './value-sizes.ts';
 
 /** A simulation takes little time, and thresholds need undisturbed measurements of the whole run. */
-export function mayStopEarly(plan: Plan, system: System): boolean {
+export function mayStopEarly(plan: Plan): boolean {
   const { world, ops, thresholds, failFast } = plan;
   return (
-    hasDefaultTime(plan, system) &&
+    plan.timeMs === defaultTimeMs &&
     ops === 0 &&
     !worldTraits[world].hasVirtualTime &&
     thresholds.length === 0 &&
@@ -138,12 +137,10 @@ export const runOptions = describeFallbacks({
     char: 't',
     group: 'Workload',
     valueName: 'DURATION',
-    description:
-      'Duration of the workload and the fault injection, such as 2m. Default: 30s, or 45s with the default faults on real nodes.',
+    description: 'Duration of the workload and the fault injection, such as 2m. Default: 30s.',
     scope: 'run',
     campaign: 'varied',
-    format: (plan, system) =>
-      hasDefaultTime(plan, system) ? undefined : formatDuration(plan.timeMs),
+    format: ({ timeMs }) => (timeMs === defaultTimeMs ? undefined : formatDuration(timeMs)),
   },
   ops: {
     kind: 'number',
@@ -411,7 +408,7 @@ export const runOptions = describeFallbacks({
       'Continue after a violation. That is the default in the simulator, and with --time, --ops or --threshold.',
     scope: 'run',
     campaign: 'none',
-    format: (plan, system) => mayStopEarly(plan, system) && plan.stopsEarly !== true,
+    format: (plan) => mayStopEarly(plan) && plan.stopsEarly !== true,
   },
   seed: {
     kind: 'number',

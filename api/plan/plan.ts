@@ -29,7 +29,7 @@ import { acceptsDialect, listMissingOperations } from '../registry/workload-supp
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
 import { isAllFaults } from './nemesis-choice.ts';
 import { type RunChoices, mayStopEarly, runOptions } from './options.ts';
-import { defaultTimeMs } from './default-time.ts';
+import { defaultTimeMs, planQuietLoad } from './default-time.ts';
 import { parseGeography } from './geography.ts';
 import {
   type GivenSetting,
@@ -137,7 +137,8 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...unchecked,
     ...planValueSizes({ workload, system }, { ...options, seed, texts: pace?.texts }),
     ...planHandovers(unchecked, workload),
-    ...(!isFull && mayStopEarly(unchecked, system) && { stopsEarly: true }),
+    ...(!isFull && mayStopEarly(unchecked) && { stopsEarly: true }),
+    ...planQuietLoad(unchecked),
     ...planPromises({ workload, system }, { ...options, consistency }, unchecked),
   };
   if (workload.name === apiWorkloadName) return adaptApiPlan(plan, options);

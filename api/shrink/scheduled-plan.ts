@@ -15,7 +15,7 @@ type CandidateFault = PlannedFault & { readonly isFinal?: boolean };
  * including a forced failover and the final restart, and its workload generates the operations.
  */
 export function createScheduledPlan(recorded: RecordedRun, { system }: Parts): Plan {
-  const { operations, stopsEarly, fullRestart: _, ...plan } = recorded.plan;
+  const { operations, stopsEarly, fullRestart: _, quietMs: _quiet, ...plan } = recorded.plan;
   const endMs = Math.ceil(recorded.mainEndNs / 1e6) + (stopsEarly === true ? minSlackMs : 0);
   const record = readRunFaults(recorded, 'all');
   const main = createSchedule(record.main).faults.map((fault) => {

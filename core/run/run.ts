@@ -93,6 +93,8 @@ export interface Plan {
   readonly clientLeader?: NodeId;
   /** After the main phase, all nodes are killed and restarted if they store data. */
   readonly fullRestart?: true;
+  /** How long the recovery check runs the workload to measure the system without faults. Absent if it does not. */
+  readonly quietMs?: number;
   /** Options of the workload's checker, as `check` takes them; absent if the defaults apply. */
   readonly checkerOptions?: PlannedCheckerOptions;
   /** The checker options whose defaults neither the user nor the system has promised. What depends on one is a doubt. */
@@ -253,7 +255,7 @@ export interface Periods {
   readonly warmUpMs: number;
   /** When dtest held clients back, and in an open loop until they had caught up. */
   readonly holds: readonly TimeRange[];
-  /** From the warm-up to the first fault. Absent if that came too early. */
+  /** From the warm-up to the first fault or, if that came too early, a part of the recovery check. Absent without either. */
   readonly withoutFaults?: PeriodStats;
   /** From the first fault to the end of the main phase, except for the holds. */
   readonly underFaults?: PeriodStats;

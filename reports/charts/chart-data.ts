@@ -83,13 +83,22 @@ function gather(run: ReportInput): ChartData {
     ...(cut > 0 ? [`first ${count(seen.length)} of ${count(seen.total)} operations`] : []),
   ];
   const bands = buildFaultBands(seen.faults, seen.lastNs);
-  const { durationMs, loadMs = durationMs } = run.results.stats;
-  const counted = countedIn(seen, loadMs * 1e6);
+  const { durationMs, loadMs = durationMs, periods } = run.results.stats;
+  // The period without faults may be part of the recovery check.
+  const quiet = periods?.withoutFaults?.ranges.find(({ fromMs }) => fromMs >= durationMs);
+  const loadEndMs = quiet?.toMs ?? loadMs;
+  const counted = countedIn(seen, loadEndMs * 1e6);
   const endS = seen.lastNs > 0 ? seen.lastNs / 1e9 : 0.001;
   const idlePeriods = findIdlePeriods(seen, bands, endS);
   const labels = ['recovery and final reads', 'final reads'];
-  const after =
-    counted === seen.length ? [] : [createBand('final reads', labels, durationMs / 1000, endS)];
+  const after = [
+    ...(quiet
+      ? [mark('final reads', ['recovery'], { fromMs: durationMs, toMs: quiet.fromMs })]
+      : []),
+    ...(counted === seen.length
+      ? []
+      : [createBand('final reads', labels, (quiet?.toMs ?? durationMs) / 1000, endS)]),
+  ];
   const marks = [
     ...mergeCrowdedBands(bands, endS),
     ...listPeriodBands(run.results.stats),
@@ -102,7 +111,7 @@ function gather(run: ReportInput): ChartData {
     counted,
     isOpenLoop: seen.dueNs.some((dueNs, at) => dueNs !== seen.callNs[at]),
     timeoutMs: plan?.timeoutMs ?? 0,
-    loadEndS: counted === seen.length ? endS : loadMs / 1000,
+    loadEndS: counted === seen.length ? endS : loadEndMs / 1000,
     endS,
     idlePeriods,
     drawnS: toAxisPosition(endS, idlePeriods),
@@ -117,7 +126,7 @@ function listPeriodBands(stats: RunStats): Band[] {
   const { warmUpMs, underFaults } = stats.periods;
   const gap = underFaults?.longestGap;
   const phases = listPeriods(stats).map(({ name, throughput, ranges = [] }) =>
-    mark('period', [`${name}: ${rate(throughput)}`, name], spanRanges(ranges)),
+    mark('period', [`${name}: ${rate(throughput)}`, name, rate(throughput)], spanRanges(ranges)),
   );
   if (warmUpMs > 0) phases.push(mark('warm-up', ['warm-up'], { fromMs: 0, toMs: warmUpMs }));
   return [

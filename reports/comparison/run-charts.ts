@@ -145,12 +145,17 @@ function byPercentile(plotted: readonly PlottedRun[]): ChartDefinition[] {
 
 function latenciesOf(subject: ChartData, periods?: Periods): Float64Array {
   const { seen, counted } = subject;
-  const { warmUpMs = 0, holds = [] } = periods ?? {};
+  const { warmUpMs = 0, holds = [], withoutFaults, underFaults } = periods ?? {};
+  const recovery = {
+    fromMs: underFaults?.ranges.at(-1)?.toMs ?? Infinity,
+    toMs: withoutFaults?.ranges[0]?.fromMs ?? 0,
+  };
   const all = new Float64Array(counted);
   let count = 0;
   for (let at = 0; at < counted; at++) {
     const endMs = columnAt(seen.endNs, at) / 1e6;
     if (endMs < warmUpMs || findOverlap(holds, columnAt(seen.dueNs, at) / 1e6, endMs)) continue;
+    if (recovery.fromMs < endMs && endMs < recovery.toMs) continue;
     if (hasLatency(subject, at)) all[count++] = getLatencyMs(subject, at);
   }
   return all.subarray(0, count).sort();

@@ -1,5 +1,5 @@
 import { listFaultableRoles } from '../../core/system/roles.ts';
-import type { PlannedFault } from '../../core/run/run.ts';
+import type { PlannedFault, TimeRange } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { type FaultLoop, createFaultLoop } from '../faults/fault-loop.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
@@ -34,6 +34,8 @@ export interface Recovery {
   readonly settling?: Settling | undefined;
   /** How a cluster that was ready failed to serve or to catch up. */
   readonly notServing?: OutageReport | undefined;
+  /** When the workload ran on the healed cluster for the plan's `quietMs`. */
+  readonly quiet?: TimeRange | undefined;
 }
 
 /** The main phase, as the recovery check needs it. */
@@ -66,6 +68,7 @@ interface RecoveryState {
   readonly restarted?: boolean;
   readonly resumed?: ResumeResult | undefined;
   readonly lag?: OutageReport | undefined;
+  readonly quiet?: TimeRange | undefined;
 }
 
 type RecoveryStep = (check: RecoveryCheck, state: RecoveryState) => Promise<Partial<RecoveryState>>;
@@ -118,7 +121,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
 /** A phase that the check has not reached remains unfinished, so the run cannot be valid. */
 function summarize(context: RunContext, state: RecoveryState, final?: FinalState): Recovery {
   const { test, earlyStop } = context;
-  const { notRecovered, resumed, restarted = false, lag } = state;
+  const { notRecovered, resumed, restarted = false, lag, quiet } = state;
   // After a violation, the run does not wait for the nodes to become ready.
   const healing =
     notRecovered === null && earlyStop.violated() ? unfinished : finishPhase(notRecovered);
@@ -133,7 +136,7 @@ function summarize(context: RunContext, state: RecoveryState, final?: FinalState
   const recovery = createRecoveryVerdict(context, { resumed, reads, restarted, settling });
   const resume = finishPhase(recovery.valid === 'valid' ? null : recovery.summary);
   const notServing = describeOutage(recovery, resumed) ?? lag;
-  return { phases: { healing, resume, finalReads }, recovery, settling, notServing };
+  return { phases: { healing, resume, finalReads }, recovery, settling, notServing, quiet };
 }
 
 async function settle({ context }: RecoveryCheck): Promise<Partial<RecoveryState>> {
@@ -143,11 +146,14 @@ async function settle({ context }: RecoveryCheck): Promise<Partial<RecoveryState
 /** After an interrupt this sends nothing, but the end of the main phase may be evidence enough. */
 async function resumeOperations(
   { context, driver, mainEndNs }: RecoveryCheck,
-  { resumed }: RecoveryState,
+  { resumed: earlier, restarted }: RecoveryState,
 ): Promise<Partial<RecoveryState>> {
-  if (resumed !== undefined) return {};
+  if (earlier !== undefined) return {};
   const sinceNs = Math.max(findLastFault(context).timeNs, mainEndNs - recentNs);
-  return { resumed: await resumeWorkload(context, driver, { stage: 'resume', sinceNs }) };
+  // After a restart, the nodes are cold.
+  const minMs = restarted === true ? 0 : (context.test.plan.quietMs ?? 0);
+  const resumed = await resumeWorkload(context, driver, { stage: 'resume', sinceNs, minMs });
+  return { resumed, ...(minMs > 0 && { quiet: resumed.steady }) };
 }
 
 /** A replay cannot send the updates that some replicas need, so it checks only after its own. */
@@ -217,7 +223,7 @@ async function restartAllNodes({
     load = await resumeWorkload(context, driver, {
       stage: 'restart',
       sinceNs: recorder.nowNs(),
-      minMs: restartLoadMs,
+      minMs: Math.max(restartLoadMs, plan.quietMs ?? 0),
       // The result is awaited below.
       onSuccess: () => void startKilling().catch(() => undefined),
     });
@@ -235,7 +241,7 @@ async function restartAllNodes({
     return { restarted: true, notRecovered: why };
   }
   await readKeysOnEveryNode(context, { stage: 'readback', retry: true });
-  return { restarted: true };
+  return { restarted: true, ...(plan.quietMs !== undefined && { quiet: load.steady }) };
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { HistoryEvent, OpName } from '../../core/history/event.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { TimeRange } from '../../core/run/run.ts';
 import { chooseActiveWorkers, drainBacklog } from './drain-backlog.ts';
 import { findLeader } from '../observer.ts';
 import type { RunContext } from '../run-context.ts';
@@ -33,6 +34,8 @@ export interface ResumeResult {
   readonly failingNodes: readonly FailingNode[];
   /** Whether every node and kind of operation that succeeded earlier succeeded again. */
   readonly isComplete: boolean;
+  /** When the workload ran for its `minMs`, if the cluster served it at once. */
+  readonly steady?: TimeRange | undefined;
   /** How long the cluster was given. */
   readonly allowedMs: number;
   /** Whether that included the whole of the long wait. */
@@ -81,16 +84,19 @@ export async function resumeWorkload(
     !isReplay && tally.isComplete() && areNodesBack() && recorder.nowNs() >= startNs + minMs * 1e6;
 
   let overloadedTurns = 0;
+  let steady: TimeRange | undefined;
   const runTurn = async ({ deadline, isLook = false }: Attempt): Promise<'pending' | null> => {
     const turnStartNs = recorder.nowNs();
     endNs = turnStartNs + deadline.leftNs;
-    const source = driver.resume(name, Math.min(endNs, turnStartNs + turnMs * 1e6));
+    const lengthMs = isFirstTurn ? Math.max(turnMs, 2 * minMs) : turnMs;
+    const source = driver.resume(name, Math.min(endNs, turnStartNs + lengthMs * 1e6));
     let hasSent = false as boolean;
     const update = (event: HistoryEvent): void => {
       source.update(event);
       tally.add(event);
       service.add(event);
       hasSent = true;
+      if (isDone() && isFirstTurn) steady ??= { fromMs: startNs / 1e6, toMs: event.timeNs / 1e6 };
       if (isDone()) onSuccess?.();
       if (isDone() || earlyStop.signal.aborted) source.stop();
     };
@@ -135,6 +141,7 @@ export async function resumeWorkload(
     failingNodes: failingNodes.filter(({ forMs }) => forMs * 1e6 >= persistentAfterNs),
     isComplete: tally.isComplete() && failingNodes.length === 0,
     allowedMs: (Math.max(endNs, isReplay ? recorder.nowNs() : 0) - startNs) / 1e6,
+    steady,
     isWaitOver: context.longWait?.isOver === true,
   };
 }

@@ -47,6 +47,34 @@ it('the period before the first fault measures what a run without faults does', 
   expect(faulty.underFaults?.longestGap).toMatchObject({ fromMs: 16_000, toMs: 23_000 });
 });
 
+it('a quiet part of the recovery stands in for a period before the faults', () => {
+  const history = createHistory([
+    [10, 30, 'ok'],
+    [1100, 1101, 'ok'],
+    [2000, 2040, 'ok'],
+    [2400, 2440, 'ok'],
+    [2490, 2600, 'info'],
+  ]);
+  const addStage = (event: HistoryEvent): HistoryEvent => {
+    const stage = event.timeNs < 2e9 ? 'readback' : 'restart';
+    return event.timeNs < 1e9 ? event : ({ ...event, stage } as HistoryEvent);
+  };
+  const fault = { process: 'nemesis', fault: 'kill', faultId: 0, timeNs: 0, value: {} };
+  const faults = ['begin', 'active'].map((phase) => ({ ...fault, phase }) as HistoryEvent);
+  const { withoutFaults, underFaults } = computePeriods(
+    {
+      history: historyOf([...faults, ...[...history.events()].map(addStage)]),
+      mainEndNs: 1e9,
+      unissued: 0,
+      holds: [],
+      quiet: { fromMs: 2000, toMs: 2500 },
+    },
+    false,
+  );
+  expect(withoutFaults).toMatchObject({ throughput: 4, counts: { ok: 2, fail: 0, info: 0 } });
+  expect(underFaults?.counts.ok).toBe(1);
+});
+
 it('cold nodes give no figure without faults', () => {
   const periods = measure({ faultAtMs: 3000 });
   expect(periods.warmUpMs).toBe(3000);

@@ -11,17 +11,24 @@ const minQuietMs = 1000;
 /** A system at 80 % of its capacity needs this many times the length of a hold to catch up. */
 const maxCatchUpFactor = 4;
 
-/** Divides the main phase into the warm-up, the holds, and the periods without and under faults. */
-export function computePeriods(load: RecordedLoad, isSimulated: boolean): Periods {
+/**
+ * Divides the main phase into the warm-up, the holds, and the periods without and under faults. If the faults
+ * began at once, the `quiet` part of the recovery check is the period without them.
+ */
+export function computePeriods(
+  load: RecordedLoad & { readonly quiet?: TimeRange | undefined },
+  isSimulated: boolean,
+): Periods {
   const endMs = load.mainEndNs / 1e6;
   const first = listFaultWindows(load.history).find(({ activeNs }) => activeNs !== undefined);
   const faultsFromMs = Math.min(endMs, (first?.beginNs ?? Infinity) / 1e6);
   const warmUpMs = chooseWarmUpMs(isSimulated ? 0 : fullWarmUpMs, faultsFromMs, endMs);
   const holds = clipRanges(includeBacklogs(load), { fromMs: warmUpMs, toMs: endMs });
-  const [withoutFaults, underFaults] = measurePeriods({ ...load, holds }, [
+  const [beforeFaults, underFaults] = measurePeriods({ ...load, holds }, [
     subtractRanges({ fromMs: warmUpMs, toMs: faultsFromMs }, holds),
     subtractRanges({ fromMs: faultsFromMs, toMs: endMs }, holds),
   ]).map((period) => (period.durationMs > 0 ? period : undefined));
+  const withoutFaults = beforeFaults ?? (load.quiet && measurePeriods(load, [[load.quiet]])[0]);
   return {
     warmUpMs,
     holds,

@@ -82,9 +82,12 @@ export interface RecordedLoad {
  * completed, so that the first fault leaves no error in the period before it.
  */
 export function measurePeriods(
-  { history, mainEndNs, unissued, holds, progressNs, timeoutMs = 0 }: RecordedLoad,
+  load: RecordedLoad,
   periods: readonly (readonly TimeRange[])[],
 ): PeriodStats[] {
+  const { fromMs, toMs } = spanRanges(periods.flat());
+  const own = fromMs * 1e6 > load.mainEndNs ? selectResumedLoad(load, toMs) : load;
+  const { history, mainEndNs, unissued, holds, progressNs, timeoutMs = 0 } = own;
   const isOpenLoop = hasDueTimes(history, mainEndNs);
   const meters = periods.map((ranges) => new Meter(ranges, isOpenLoop, timeoutMs));
   const parts = meters.flatMap((meter) => meter.ranges.map((range) => ({ ...range, meter })));
@@ -157,6 +160,27 @@ function visitMainPhase(
     if (invoke !== undefined) visit(invoke, withoutLateResponse(event), open.values().next().value);
   }
   for (const invoke of open.values()) visit(invoke);
+}
+
+/** Returns the workload of the recovery check as if it were a main phase. */
+function selectResumedLoad(
+  { history, timeoutMs = 0 }: RecordedLoad,
+  untilMs: number,
+): RecordedLoad {
+  function* events(): Generator<OpEvent> {
+    for (const event of history.events()) {
+      if (isFaultEvent(event)) continue;
+      if (event.phase !== 'invoke') {
+        yield event;
+      } else if (event.stage === 'resume' || event.stage === 'restart') {
+        const { stage: _, ...invoke } = event;
+        yield invoke;
+      }
+    }
+  }
+  // Open requests count as ending with their phase. The restart of all nodes interrupts these, so they must fall outside.
+  const mainEndNs = (untilMs + 1) * 1e6;
+  return { history: { events }, mainEndNs, unissued: 0, holds: [], timeoutMs };
 }
 
 /** Accumulates the metrics of one period. */
