@@ -41,13 +41,18 @@ const maxV8Version = 14;
 /**
  * Tunes V8 in this process and its threads for simulated runs. Nothing outlives a run, so
  * allocating in the old generation does not pay, and that generation is so small that V8 would collect it
- * every few runs. The other cores are busy with other runs, and cannot help to collect. A run
- * spreads its time over thousands of functions, and TurboFan pays only for the hottest of them.
+ * every few runs. The other cores are busy with other runs, and cannot help to collect.
  */
 export function tuneForSimulation(): void {
   if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;
   setFlagsFromString('--no-allocation-site-pretenuring');
   setFlagsFromString('--heap-growing-percent=200');
   setFlagsFromString('--no-parallel-scavenge');
+  optimizeLater();
+}
+
+/** Leaves TurboFan to the hottest functions, in work that takes seconds and spreads over thousands of them. */
+export function optimizeLater(): void {
+  if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;
   setFlagsFromString('--invocation-count-for-turbofan=60000');
 }

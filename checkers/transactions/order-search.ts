@@ -31,6 +31,11 @@ export type OrderResult =
   /** The search reached a limit. */
   | { readonly kind: 'unknown'; readonly members: number; readonly most: number };
 
+export interface SearchLimits extends Budget {
+  /** The search gives up after this many steps that have led to no longer order. Default: no limit. */
+  readonly maxStalledSteps?: number;
+}
+
 /** A choice point, at which several transactions could come next. */
 interface ChoicePoint {
   readonly depth: number;
@@ -63,7 +68,7 @@ const maxCandidates = { all: 500, beyond: 2000 } as const;
  * first. If the first choices are right, time is nearly linear; it is exponential in the number of
  * simultaneous blind writes.
  */
-export function* searchOrder(problem: OrderProblem, budget: Budget): Work<OrderResult> {
+export function* searchOrder(problem: OrderProblem, budget: SearchLimits): Work<OrderResult> {
   const state = createOrderState(prepareProblem(problem));
   const members = state.prepared.members.length;
   const search: Search = { state, budget, forks: [], deadEnds: new Set(), partial: false };
@@ -71,6 +76,7 @@ export function* searchOrder(problem: OrderProblem, budget: Budget): Work<OrderR
   let stuck = 0;
   let stepsLeft = budget.steps;
   let bytesHeld = 0;
+  let furthest = { done: -1, stepsLeft };
   for (;;) {
     if (stepsLeft - budget.steps > stepsPerSlice) {
       const bytes = bytesOf(search);
@@ -80,7 +86,9 @@ export function* searchOrder(problem: OrderProblem, budget: Budget): Work<OrderR
     commitAll(state);
     if (state.done === members) return { kind: 'order', steps: state.trail };
     const options = listCandidates(search);
-    if (budget.steps < 0) return { kind: 'unknown', members, most };
+    if (state.done > furthest.done) furthest = { done: state.done, stepsLeft: budget.steps };
+    const hasStalled = furthest.stepsLeft - budget.steps > (budget.maxStalledSteps ?? Infinity);
+    if (budget.steps < 0 || hasStalled) return { kind: 'unknown', members, most };
     if (options.length === 0 && state.done > most) {
       most = state.done;
       stuck = findFirstUnfinished(state);

@@ -3,7 +3,7 @@ import { orders } from './anomaly.ts';
 import { describeTransaction } from './evidence.ts';
 import type { Level } from './levels.ts';
 import { type OrderProblem } from './order-problem.ts';
-import { type OrderResult, searchOrder } from './order-search.ts';
+import { type OrderResult, type SearchLimits, searchOrder } from './order-search.ts';
 import { type KnownVersions, reasonsAt } from './rw-cycles.ts';
 import { checkWeakLevels, weakLevels } from './weak-levels.ts';
 import type { Accesses } from './weak-order.ts';
@@ -57,6 +57,18 @@ function getSearchConstraints(level: Level): Search {
   return { before, moments: 'snapshot', exact };
 }
 
+/** What the proofs of several levels share. Most levels have the same search as some other. */
+export interface SharedProofs {
+  readonly orders: Map<string, OrderResult>;
+  /** The index in `weakLevels` of the strongest that holds, or -1. */
+  weakLevel?: number;
+}
+
+interface Goal extends SearchLimits {
+  readonly level: Level;
+  readonly open: ReadonlySet<Level>;
+}
+
 /** The strongest level: an order for it proves every other one. */
 const strongest: Level = 'strict-serializable';
 
@@ -67,9 +79,9 @@ const strongest: Level = 'strict-serializable';
 export function* proveLevel(
   accesses: Accesses,
   known: KnownVersions,
-  goal: { readonly level: Level; readonly open: ReadonlySet<Level>; readonly steps: number },
+  { level, open, ...limits }: Goal,
+  shared: SharedProofs = { orders: new Map() },
 ): Work<Proof> {
-  const { level, open, steps } = goal;
   if (isBasic(level)) {
     return { kind: 'proven', level, how: 'and nothing contradicts that level' };
   }
@@ -78,14 +90,14 @@ export function* proveLevel(
   for (const each of attempts) {
     const search = getSearchConstraints(each);
     const order = orders[['nothing', 'process', 'realtime'].indexOf(search.before)] ?? '';
-    const result = yield* searchOrder(
-      { accesses, edges: known.edges, reasons: reasonsAt(order, known), ...search },
-      { steps },
-    );
+    const name = `${search.before} ${search.moments}`;
+    const problem = { accesses, edges: known.edges, reasons: reasonsAt(order, known), ...search };
+    const result = shared.orders.get(name) ?? (yield* searchOrder(problem, { ...limits }));
+    shared.orders.set(name, result);
     last = toProof(accesses, { level: each, exact: search.exact }, result);
     if (last.kind === 'proven') return last;
   }
-  return last.kind === 'open' ? yield* proveWeakly(accesses, level, last) : last;
+  return last.kind === 'open' ? yield* proveWeakly(accesses, level, last, shared) : last;
 }
 
 function toProof(
@@ -128,13 +140,20 @@ function isWeakGoal(level: Level): level is WeakGoal {
 }
 
 /** Proves a weak level without an order, from reads and sessions. */
-function* proveWeakly({ registers }: Accesses, level: Level, otherwise: Proof): Work<Proof> {
+function* proveWeakly(
+  { registers }: Accesses,
+  level: Level,
+  otherwise: Proof,
+  shared: SharedProofs,
+): Work<Proof> {
   if (!isWeakGoal(level)) return otherwise;
-  const { holds } = yield* checkWeakLevels(registers);
+  if (shared.weakLevel === undefined) {
+    const { holds } = yield* checkWeakLevels(registers);
+    shared.weakLevel = holds === null ? -1 : weakLevels.indexOf(holds);
+  }
   // Read committed, as defined by Biswas & Enea, considers a transaction's reads in order, as
   // monotonic atomic view does.
-  const proven = holds !== null && weakLevels.indexOf(holds) >= provenBy[level];
-  if (proven)
+  if (shared.weakLevel >= provenBy[level])
     return {
       kind: 'proven',
       level,

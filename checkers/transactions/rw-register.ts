@@ -31,7 +31,7 @@ import {
   isCyclic,
   buildFullGraph,
 } from './rw-cycles.ts';
-import { type Proof, isBasic, proveLevel } from './rw-proof.ts';
+import { type Proof, type SharedProofs, isBasic, proveLevel } from './rw-proof.ts';
 import { createRegisterExplainer } from './rw-explainer.ts';
 import { micro } from './transaction.ts';
 import { checkRegisterOtv } from './vanished.ts';
@@ -175,6 +175,8 @@ interface SearchBasis {
 /** The verdict does not depend on the weaker levels, so each of their searches gets few steps. */
 const baseStepsPerLevel = 20_000;
 const stepsPerMicroOperation = 50;
+/** Without this limit, each search of a long history would spend nearly all its steps at the violation. */
+const maxStalledSteps = 200_000;
 
 /** Returns the candidates that can be proved. The strongest are tried first, as they imply others. */
 function* proveLevels(
@@ -185,9 +187,11 @@ function* proveLevels(
   const size = accesses.registers.transactions.microKind.length;
   const maxSteps = Math.min(steps, baseStepsPerLevel + stepsPerMicroOperation * size);
   const proven = new Set<Level>();
+  const shared: SharedProofs = { orders: new Map() };
   for (const level of levels.toReversed()) {
     if (!candidates.has(level) || proven.has(level)) continue;
-    const proof = yield* proveLevel(accesses, known, { level, open: candidates, steps: maxSteps });
+    const goal = { level, open: candidates, steps: maxSteps, maxStalledSteps };
+    const proof = yield* proveLevel(accesses, known, goal, shared);
     if (proof.kind !== 'proven') continue;
     for (const implied of listImpliedLevels(level)) proven.add(implied);
   }

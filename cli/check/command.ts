@@ -1,4 +1,5 @@
 import { Args } from '@oclif/core';
+import { optimizeLater } from '../../api/v8-flags.ts';
 import { checkOptions } from '../../api/check/options.ts';
 import { validateOptions } from '../../api/options/accept.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
@@ -85,6 +86,8 @@ export default class Check extends TestCommand {
     const { checker: checkers = [], model, html, junit, markdown, quiet } = flags;
     await publisher.reserveFiles({ junit, markdown, html });
     const { checkFiles } = await import('./check-files.ts');
+    // Large histories have a process of their own.
+    optimizeLater();
     return await checkFiles(files, {
       ...reading,
       checkers,

@@ -1,3 +1,4 @@
+import { findPartitionPoint } from '../../../core/collections/binary-search.ts';
 import type { Json } from '../../../core/json.ts';
 import { sameValue, valueKey } from '../../models/value.ts';
 import type { ObjectView } from '../../models/view.ts';
@@ -95,14 +96,18 @@ function traceRegisterWrite(
   const older = getFoundValue(culprit.view) ?? null;
   const written = getWrittenValue(witness.view);
   const newer = written === undefined ? (getFoundValue(witness.view) ?? null) : written;
+  const writers = Map.groupBy(
+    operations.filter(({ view }) => getWrittenValue(view) !== undefined),
+    ({ view }) => valueKey(getWrittenValue(view) ?? null),
+  );
+  const getWriters = (value: Json): readonly KeyOperation[] => writers.get(valueKey(value)) ?? [];
   const isUnique = (value: Json): boolean =>
-    findWriters(operations, value).length === (sameValue(value, init as Json) ? 0 : 1);
-  const [write] = findWriters(operations, newer);
+    getWriters(value).length === (sameValue(value, init as Json) ? 0 : 1);
+  const [write] = getWriters(newer);
   if (write === undefined || !isUnique(older) || !isUnique(newer)) return null;
 
   const isOlder = (value: Json): boolean =>
-    isUnique(value) &&
-    findWriters(operations, value).every(({ returnedAt }) => returnedAt < write.calledAt);
+    isUnique(value) && getWriters(value).every(({ returnedAt }) => returnedAt < write.calledAt);
 
   const swaps = Map.groupBy(
     operations.filter(({ view }) => view?.kind === 'cas'),
@@ -126,7 +131,7 @@ function traceRegisterWrite(
       const value = getWrittenValue(rival.view) ?? null;
       return { rival, values: isUnique(value) ? listDescendants(value) : new Set() };
     });
-  const [previous] = findWriters(operations, older);
+  const [previous] = getWriters(older);
   const isProvenOlder =
     listDescendants(older).has(valueKey(newer)) ||
     findFirstSighting(operations, older) < findLastUpdateCall(operations, write, descendants);
@@ -225,15 +230,32 @@ function traceIncrement(
       : [],
   );
   if (typeof init !== 'number' || adds.some(({ amount }) => amount < 0)) return null;
-  const sum = (some: typeof adds): number =>
-    some.reduce((total, { amount }) => total + amount, init);
+  const sumReturned = createSums(adds, 'returnedAt', init);
+  const sumCalled = createSums(adds, 'calledAt', init);
   return {
     write: witness,
     observe({ view, calledAt, returnedAt }) {
       if (view?.object !== 'counter' || view.kind !== 'read') return inconclusive;
-      if (view.sum < sum(adds.filter((add) => add.returnedAt < calledAt))) return absent;
-      const max = sum(adds.filter((add) => add.calledAt < returnedAt));
-      return view.sum === max ? present : inconclusive;
+      if (view.sum < sumReturned(calledAt)) return absent;
+      return view.sum === sumCalled(returnedAt) ? present : inconclusive;
     },
   };
+}
+
+type Addition = Readonly<Record<'amount' | 'calledAt' | 'returnedAt', number>>;
+
+/** Creates a function that sums the additions that were called, or had returned, before a moment. */
+function createSums(
+  adds: readonly Addition[],
+  edge: 'calledAt' | 'returnedAt',
+  init: number,
+): (moment: number) => number {
+  const sorted = adds
+    .filter((add) => add[edge] < Infinity)
+    .sort((one, other) => one[edge] - other[edge]);
+  let total = init;
+  const sums = sorted.map(({ amount }) => (total += amount));
+  return (moment) =>
+    sums[findPartitionPoint(sorted.length, (at) => (sorted[at] as Addition)[edge] < moment) - 1] ??
+    init;
 }

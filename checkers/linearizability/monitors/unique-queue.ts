@@ -4,6 +4,7 @@ import type { Decider } from '../decider.ts';
 import type { Operations } from '../operations.ts';
 import { type Collection, buildCollection } from './collection.ts';
 import { createEmptyTimeFinder } from './empty-moments.ts';
+import { findFirstViolation } from './first-violation.ts';
 import { sortCallTimes, upperBound } from './points.ts';
 import { countPresent, createNextEmptyLookup, findInvalidEmpties } from './presence.ts';
 
@@ -43,18 +44,29 @@ export function createUniqueQueue(model: Model, operations: Operations): Decider
   const queue = buildCollection(model, 'queue', operations);
   if (queue === null || (queue.takers.length > 0 && queue.hasOptional)) return null;
   let steps = 0;
-  let stuck: number | null = null;
+  let culprit: number | null = null;
   return {
     name: 'unique-queue',
     steps: () => steps,
-    stuck: () => stuck,
+    stuck() {
+      if (culprit === null || queue.takers.length > 0) return null;
+      if (!queue.isContested) return culprit;
+      // Of two dequeues of one value, the collection has kept one, so an earlier return may break a rule.
+      return findFirstViolation(operations, (prefix) => findViolationTime(model, prefix));
+    },
     run() {
       steps = operations.length;
-      const { isValid, culprit } = checkQueue(queue);
-      stuck = queue.takers.length === 0 && !queue.isContested ? culprit : null;
-      return isValid ? 'valid' : 'invalid';
+      const result = checkQueue(queue);
+      ({ culprit } = result);
+      return result.isValid ? 'valid' : 'invalid';
     },
   };
+}
+
+function findViolationTime(model: Model, operations: Operations): number | null {
+  const queue = buildCollection(model, 'queue', operations);
+  const culprit = queue && checkQueue(queue).culprit;
+  return culprit === null ? null : (operations.returns[culprit] ?? Infinity);
 }
 
 interface QueueResult {

@@ -100,6 +100,8 @@ export function readProject(directory: string): Project {
 
 /** Whether a file declares containers by itself, unlike an override file or a template. */
 function hasServices({ text }: SourceFile): boolean {
+  // Parsing is slow, and a project may have megabytes of other YAML.
+  if (!/services["']?\s*:/.test(text)) return false;
   try {
     const { services } = parse(text, { merge: true, logLevel: 'error' }) as { services?: unknown };
     const declared = isObject(services) ? Object.values(services) : [];

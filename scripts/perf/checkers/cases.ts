@@ -20,6 +20,7 @@ export const cases: readonly HistoryOptions[] = [
   { ...indeterminate, crashed: 100 },
   { ...stale, operations: 1e4, clients: 10, crashed: 10 },
   { ...stale, operations: 1e4, clients: 10, crashed: 10, values: 5 },
+  { ...stale, operations: 1e5, clients: 10 },
   { ...stale, operations: 1e3, clients: 5, crashed: 20, values: 5 },
   { ...versioned, operations: 1e4, crashed: 1e3 },
   { ...versioned, operations: 1e5, crashed: 1e4 },
