@@ -1,3 +1,5 @@
+import { operationsOf } from '../../core/history/history.ts';
+import { apiOps } from '../../core/api/description.ts';
 import { describeFault } from '../../core/faults/fault-spans.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
@@ -78,10 +80,20 @@ function describeInvariant({ violation, rule }: Scene): string[] {
   return rule === undefined ? [] : [`The invariant "${labelInvariant(invariant)}" states: ${rule}`];
 }
 
+/** The workload `api` sends one request at a time, so the last one is the suspect of a crash. */
+function describeLastWrite({ history, toNs, plan }: Scene): string[] {
+  if (plan?.concurrency !== 1) return [];
+  const last = operationsOf(history).findLast(
+    ({ invoke }) => invoke.op === apiOps.write && invoke.timeNs <= toNs,
+  );
+  return isString(last?.invoke.value) ? [`The last write was ${last.invoke.value}`] : [];
+}
+
 /** What may settle the violation, and what else is wrong. */
 function listAdvice(scene: Scene, links: Links): string[] {
   const { details } = scene.part;
   return [
+    ...describeLastWrite(scene),
     ...describeReportedFailure(scene),
     ...(isString(details?.advice) ? [details.advice] : []),
     ...(mayExitByDesign(scene) ? [expectedExitHint] : []),

@@ -38,7 +38,10 @@ export class Rounds {
 
   async perform(): Promise<void> {
     const { faults } = this.#run.test.plan;
-    const fault = restarts.flatMap((name) => faults.filter(({ kind }) => kind === name))[0];
+    const [restart] = restarts.flatMap((name) => faults.filter(({ kind }) => kind === name));
+    // Only the writer is compared across a restart.
+    const aim = restart?.variant === 'one' && { nodes: [this.#sequence.getWriter().id] };
+    const fault = restart && { ...restart, ...aim };
     await this.#sequence.perform({
       kind: 'survey',
       id: this.#nextId++,

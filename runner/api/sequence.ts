@@ -323,10 +323,9 @@ export class Sequence implements Disposable {
       { read, answer, later }: (typeof open)[number],
       used = masks,
     ): ReadDifference[] =>
-      listDifferences(read.operation, [answer, later.at(-1) ?? answer], used).map((each) => ({
-        ...each,
-        read,
-      }));
+      listDifferences(read.operation, [answer, later.at(-1) ?? answer], used)
+        .map((each) => ({ ...each, read }))
+        .filter((each) => !this.#isKnown(each, writer !== undefined));
     for (let delayMs = repeatAfterMs; open.length > 0; delayMs *= 3) {
       for (const each of open) {
         // Time passes for the writer too.
@@ -352,6 +351,17 @@ export class Sequence implements Disposable {
       : open.flatMap((each) =>
           compare(each, { ...masks, noises: [...(masks.noises ?? []), noise] }),
         );
+  }
+
+  /** A difference that has lasted once is examined there. Waiting for it in each later round would only cost time. */
+  #isKnown({ read, field }: ReadDifference, isOfReplica: boolean): boolean {
+    if (this.#run.test.plan.script !== undefined) return false;
+    return this.#differences.some(
+      (each) =>
+        each.read.operation === read.operation &&
+        each.field === field &&
+        (each.across === 'replica') === isOfReplica,
+    );
   }
 
   #read(node: Node, read: ScriptedRequest): Promise<ApiAnswer> {

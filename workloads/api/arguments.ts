@@ -20,6 +20,8 @@ const pools: Readonly<Record<Leaf['type'], readonly Json[]>> = {
   boolean: [true, false],
 };
 
+/** A plain request takes only this many values of a pool. */
+const plainValues = 4;
 /** The records that a request may nest, apart from those that it must. */
 const maxDepth = 6;
 
@@ -62,7 +64,7 @@ export interface Draft {
 
 interface Drawing {
   readonly operation: ApiOperation;
-  /** The probability of an optional field. */
+  /** The probability of an optional field. At 0, the request is plain: short lists and the commonest values. */
   readonly fullness: number;
   readonly scores: Score[];
   readonly leaves: DrawnLeaf[];
@@ -72,11 +74,14 @@ interface Drawing {
 export class ArgumentSource {
   readonly #rng: Rng;
   readonly #known: KnownValues;
+  /** Whether a record's only nested record is always present. A service that crashes without it would end every run. */
+  readonly #isThorough: boolean;
   readonly #scores = new Map<string, Map<string, Score>>();
 
   constructor(rng: Rng, known: KnownValues) {
     this.#rng = rng;
     this.#known = known;
+    this.#isThorough = rng.float() < 2 / 3;
   }
 
   draw(operation: ApiOperation, fullness: number): Draft {
@@ -132,7 +137,8 @@ export class ArgumentSource {
         return this.#drawShape(value, { ...place, slot: `${slot}|${key}` }, drawing);
       }
       case 'list': {
-        const priors = path.length > maxDepth ? [1] : [1, 5, 2, 1];
+        const usual = drawing.fullness === 0 ? [0, 1] : [1, 5, 2, 1];
+        const priors = path.length > maxDepth ? [1] : usual;
         const lengths = priors.map((prior, at) => ({
           key: String(at),
           value: Math.max(at, shape.minItems),
@@ -160,6 +166,11 @@ export class ArgumentSource {
     const record: Record<string, Json> = {};
     // Of many optional fields, one is nearly always wrong.
     const share = Math.min(drawing.fullness, 3 / fields.length);
+    const nested = fields.filter(({ shape }) => shape.kind === 'record');
+    // In a command language, such a record is an option.
+    const isDocument = drawing.operation.path.length > 0;
+    const keepsNested =
+      this.#isThorough && isDocument && nested.length === 1 && path.length < maxDepth;
     for (const { name, shape, presence, context } of fields) {
       const own = { slot: `${slot} ${name}`, name, context, path: [...path, name] };
       const prior = presence === 'usual' ? 0.5 + drawing.fullness / 2 : share;
@@ -167,7 +178,8 @@ export class ArgumentSource {
         { key: 'present', value: true, prior: path.length < maxDepth ? prior : 0 },
         { key: 'absent', value: false, prior: 1 - prior },
       ];
-      if (presence === 'required' || this.#choose(`${own.slot}?`, options, drawing).value)
+      const isNeeded = presence === 'required' || (keepsNested && shape.kind === 'record');
+      if (isNeeded || this.#choose(`${own.slot}?`, options, drawing).value)
         record[name] = this.#drawShape(shape, own, drawing);
     }
     for (const { name, lengthOf = '' } of fields) {
@@ -179,7 +191,8 @@ export class ArgumentSource {
 
   #drawLeaf(shape: Leaf, place: Place, drawing: Drawing): Json {
     const { operation } = drawing;
-    const literals = listLiterals(shape);
+    const plainCount = (shape.examples?.length ?? 0) + plainValues;
+    const literals = listLiterals(shape).slice(0, drawing.fullness === 0 ? plainCount : undefined);
     const isAccepted = ({ key }: { key: string }): boolean =>
       this.#getScore(place.slot, key).accepted > 0;
     const refused = literals.filter(

@@ -90,7 +90,8 @@ export class KnownValues {
       }
     };
     visit(createdId, ['createdId']);
-    visit(body, ['body']);
+    // A mere word, such as OK, identifies nothing.
+    if (typeof body !== 'string' || /\d/.test(body)) visit(body, ['body']);
   }
 
   #getSource(key: string, name: string, nouns: readonly string[], isSent: boolean): Source {

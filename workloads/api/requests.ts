@@ -19,6 +19,7 @@ const maxWritesInFocus = 20;
 /** The share of accepted writes that are repeated with another value. */
 const variedShare = 0.2;
 const maxReads = 120;
+const maxRetries = 8;
 
 export class RequestSource {
   readonly #rng: Rng;
@@ -48,8 +49,17 @@ export class RequestSource {
 
   /** Sends a write, and sometimes variations of it. Resolves with whether it was accepted. */
   async write(send: Send): Promise<boolean> {
-    const draft = this.#drawWrite();
-    if (draft === undefined || !(await this.#send(draft, send))) return false;
+    const first = this.#drawWrite();
+    if (first === undefined) return false;
+    const { operation } = first;
+    let draft = first;
+    // Refusals teach nothing until one request has been accepted, and a plain one has the best chance.
+    for (let turn = 0; !(await this.#send(draft, send, turn > 0)); turn++) {
+      const { accepted = 0 } = this.#counts.get(operation) ?? {};
+      draft = this.#arguments.draw(operation, 0);
+      const isHopeless = draft.isPremature || !this.#weights.has(operation);
+      if (accepted > 0 || turn >= maxRetries || isHopeless) return false;
+    }
     await this.#vary(draft, send);
     return true;
   }
@@ -101,7 +111,8 @@ export class RequestSource {
       if (isDeletion(operation)) return weight * Math.min(1, effort);
       if (weight === 0 || operation.isGeneric === true) return weight * effort;
       // While most writes find nothing, those that are never idle must create the objects.
-      const creativity = accepted === 0 ? effort / 4 : (1 - idle / accepted) ** 4;
+      const creativity =
+        accepted === 0 ? effort / 4 : (1 - idle / accepted) ** 4 / (1 + accepted / 10);
       return weight * effort + 12 * this.#idleness ** 2 * creativity;
     };
     for (let turn = 1; operations.length > 0; turn++) {
@@ -112,7 +123,7 @@ export class RequestSource {
     return undefined;
   }
 
-  async #send(draft: Draft, send: Send, isVariation = false): Promise<boolean> {
+  async #send(draft: Draft, send: Send, isRepetition = false): Promise<boolean> {
     const { operation } = draft;
     const { id, answer } = await send(toRequest(draft));
     const wasAccepted = isAccepted(answer);
@@ -120,7 +131,9 @@ export class RequestSource {
     if (wasAccepted) this.#known.addAnswer(operation, id, answer);
     // It may stream or block, and each further attempt would cost a timeout.
     if (answer.status === 0) this.#weights.delete(operation);
-    if (isVariation) return wasAccepted;
+    // Only the first success of an operation counts among its retries and variations.
+    const isFirst = wasAccepted && this.#counts.get(operation)?.accepted === 0;
+    if (isRepetition && !isFirst) return wasAccepted;
     const isIdle =
       wasAccepted && ['0', 'null', 'false', '[]'].includes(JSON.stringify(answer.body));
     const counts = this.#counts.get(operation) ?? { tried: 0, accepted: 0, idle: 0 };

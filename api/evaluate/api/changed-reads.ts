@@ -11,7 +11,14 @@ import {
 } from '../../../core/api/script.ts';
 import type { Controls } from './controls.ts';
 import { type Finding, Narrator, declareIntended, nameFault } from './finding.ts';
-import { keepEssential, listStepsBefore, removeOrphans, shrinkSteps, toPause } from './steps.ts';
+import {
+  keepEssential,
+  keepRelated,
+  listStepsBefore,
+  removeOrphans,
+  shrinkSteps,
+  toPause,
+} from './steps.ts';
 
 export interface ReadExamination {
   readonly findings: readonly Finding[];
@@ -23,7 +30,7 @@ export interface ReadExamination {
 const maxFindings = 2;
 const maxSearches = 5;
 /** While shrinking, a difference need not last as long. The result is confirmed with the whole time. */
-const shrinkSettleMs = 1000;
+const shrinkSettleMs = 500;
 
 /** Steps that end in the comparison of some reads. */
 interface Case {
@@ -44,7 +51,7 @@ export async function examineReads(
     const durationMs = transcript.durationsMs.get(id) ?? 0;
     let open: readonly ObservedDifference[] = seen;
     for (let isFirst = true; open.length > 0 && findings.length < maxFindings; isFirst = false) {
-      const cases = listCases(transcript, last, findings);
+      const cases = listCases(transcript, withReads(last, open), findings);
       if (isFirst)
         open = await removeExplained(open, { ...(cases[0] as Case), durationMs }, controls);
       const recurred =
@@ -87,9 +94,15 @@ function listCases(
   );
   const toCase = (prefix: readonly Step[], seedOffset = 0): Case => ({ prefix, last, seedOffset });
   if (findings.length > 0) return [toCase(calm)];
-  // What a power loss destroys depends on the seed.
-  const again = last.fault?.kind === 'power' ? [toCase(calm, 1), toCase(calm, 2)] : [];
-  return [toCase(calm), ...again, toCase(essential), toCase(whole)];
+  // What a power loss destroys depends on the seed, and so does what a replica receives at once.
+  const isTimed =
+    last.fault?.kind === 'power' ||
+    transcript.differences.some(({ across }) => across === 'replica');
+  const again = isTimed ? [toCase(calm, 1), toCase(calm, 2)] : [];
+  // Other writes may hide it at other moments, as a compaction does that sends a replica the whole state.
+  const related = keepRelated(calm, last.reads);
+  const focused = isTimed && listWrites(related).length > 0 ? [toCase(related)] : [];
+  return [toCase(calm), ...focused, ...again, toCase(essential), toCase(whole)];
 }
 
 function withReads(last: CompareStep, differences: readonly ObservedDifference[]): CompareStep {
@@ -110,7 +123,10 @@ async function findRecurrence(
 ): Promise<readonly [Case, ObservedDifference] | undefined> {
   for (const each of open.length === 0 ? [] : cases) {
     const { differences = [] } =
-      (await controls.run([...each.prefix, withReads(each.last, open)], each)) ?? {};
+      (await controls.run([...each.prefix, withReads(each.last, open)], {
+        ...each,
+        settleMs: shrinkSettleMs,
+      })) ?? {};
     const recurring = open.filter((one) => differences.some((other) => isSame(one, other)));
     // A single value says more than a list that has changed.
     const wanted = recurring.find(({ before }) => typeof before !== 'object') ?? recurring[0];
@@ -127,7 +143,10 @@ async function removeExplained(
 ): Promise<readonly ObservedDifference[]> {
   const hasNumber = open.some((each) => !Number.isNaN(measureChange(each)));
   const virtualMs = hasNumber ? [5000, 65_000] : [5000];
-  const pausesMs = [durationMs, ...(controls.isSimulated ? virtualMs : [2000])];
+  const longerMs = controls.isSimulated ? virtualMs : [2000];
+  // Replicas are read at the same time, so only a random answer or a fast count can explain them.
+  const isOfFault = open.some(({ across }) => across === 'fault');
+  const pausesMs = isOfFault ? [durationMs, ...longerMs] : [shrinkSettleMs];
   const paused = { ...withReads(last, open), fault: undefined, pausesMs };
   const { differences = [] } = (await controls.run([...prefix, paused], { seedOffset })) ?? {};
   return open.filter(
@@ -190,7 +209,11 @@ async function shrinkCase(
     (await shows([...found.prefix, withoutFault]));
   const last = isSpare ? withoutFault : found.last;
   // Without a last pause, the fault would meet work that is still going on.
-  const quiet: Step = { kind: 'pause', id: 0, durationMs: controls.isSimulated ? 1200 : 300 };
+  const quiet: Step = {
+    kind: 'pause',
+    id: 0,
+    durationMs: controls.isSimulated && wanted.across === 'fault' ? 1200 : 300,
+  };
   const prefix = await shrinkSteps(found.prefix, {
     needed: last.reads,
     isEnough: (steps) => shows([...steps, quiet, last]),

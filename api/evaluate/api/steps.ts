@@ -70,14 +70,25 @@ export async function shrinkSteps(
   return best;
 }
 
+/** Keeps the writes that name the same objects as some reads, by the identifiers that the service gave them. */
+export function keepRelated(steps: readonly Step[], reads: readonly ScriptedRequest[]): Step[] {
+  const objects = new Set(reads.flatMap(listSources));
+  const isRelated = (step: Step): boolean =>
+    step.kind === 'write' && listSources(step).some((id) => objects.has(id));
+  for (const step of steps) if (isRelated(step)) objects.add(step.id);
+  return keepWithSources(steps, (step) => isRelated(step) || step === steps.at(-1), reads);
+}
+
+function listSources({ args }: ScriptedRequest): number[] {
+  return listReferences(args).map(({ $from: [id] }) => id);
+}
+
 /** Keeps some steps, and the writes to whose answers they or the needed requests refer. */
 function keepWithSources(
   steps: readonly Step[],
   keeps: (step: Step) => boolean,
   needed: readonly ScriptedRequest[],
 ): Step[] {
-  const listSources = ({ args }: ScriptedRequest): number[] =>
-    listReferences(args).map(({ $from: [id] }) => id);
   const sources = new Set(needed.flatMap(listSources));
   const kept: Step[] = [];
   for (const step of steps.toReversed()) {
@@ -95,6 +106,6 @@ export function removeOrphans(steps: readonly Step[]): Step[] {
   return kept;
 }
 
-function hasSources({ args }: ScriptedRequest, steps: readonly Step[]): boolean {
-  return listReferences(args).every(({ $from: [id] }) => steps.some((step) => step.id === id));
+function hasSources(request: ScriptedRequest, steps: readonly Step[]): boolean {
+  return listSources(request).every((id) => steps.some((step) => step.id === id));
 }

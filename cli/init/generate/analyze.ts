@@ -124,7 +124,12 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
       ? await generateStart(context, start, called)
       : reportUnusedSetup(start, input);
   const client = section ?? generateOtherClient(context, launch.directory ?? '.', described);
-  const complete = await addApi(removeChange(client, launch.directory), project, context.notes);
+  const complete = await addApi(
+    removeChange(client, launch.directory),
+    project,
+    launch,
+    context.notes,
+  );
   return { launch, client: complete, notes: context.notes };
 }
 

@@ -4,13 +4,22 @@ import { loadApi } from '../../../systems/custom/api/load.ts';
 import type { Project } from '../sources/project.ts';
 import type { ClientSection } from './client.ts';
 import { quote } from './code.ts';
+import type { Launch } from './launch.ts';
 
 /** The workload `api` needs no client, so the field replaces one that has only placeholders. */
 export async function addApi(
   client: ClientSection,
   { openApiFiles, directory }: Project,
+  { lines: launchLines }: Launch,
   notes: string[],
 ): Promise<ClientSection> {
+  const hasContainers = launchLines.some(({ code }) => /^(?:compose|kubernetes):/.test(code));
+  if (hasContainers && openApiFiles.length > 0) {
+    notes.push(
+      'the file has no `api`, because generated requests need nodes that a `command` starts; use --force with a --start for each node',
+    );
+    return client;
+  }
   for (const { path } of openApiFiles) {
     try {
       await loadApi(path, directory);
