@@ -40,25 +40,4 @@ describe.skipIf(whyMachineUnsupported() !== null)('a simulated client of functio
     expect(facts.launchInputs).toHaveProperty('STORE_USER');
     expect(facts.launchInputs).not.toHaveProperty('UNRELATED');
   });
-
-  it('is blamed for its own mistake, whose line is in the verdict and in its log', async () => {
-    const system = project.writeSystem(
-      `const parse = (): unknown => JSON.parse('not JSON');
-      import { secret } from 'dtest';
-      let writes = 0;`,
-      `recoveryTimeoutMs: 3000,
-      setup: () => console.log('the key is', secret(crypto.randomUUID())),
-      client: {
-        read: (args, node) => (writes > 5 ? parse() : get(args, node)),
-        write: (args, node) => (++writes, put(args, node)),
-      },`,
-    );
-    const { valid, reason, read } = await project.run({ system });
-    expect(valid).toBe('unknown');
-    expect(reason).toMatch(
-      /^operations kept failing because the client threw SyntaxError at \d+\.system\.ts:6:/,
-    );
-    expect(read('client.log')).toContain('| the key is ***\n');
-    expect(read('client.log')).toMatch(/at parse \(file:.*\.system\.ts:6:35\)/);
-  });
 });

@@ -97,6 +97,26 @@ describe.skipIf(isUnsupported)('a simulated client of functions', () => {
       expect(read('history.jsonl')).toContain(`"error":"${error}"`);
   });
 
+  it('is blamed for its own mistake, whose line is in the verdict and in its log', async () => {
+    const system = project.writeSystem(
+      `const parse = (): unknown => JSON.parse('not JSON');
+      import { secret } from 'dtest';
+      let writes = 0;`,
+      `setup: () => console.log('the key is', secret(crypto.randomUUID())),
+      client: {
+        read: (args, node) => (writes > 5 ? parse() : get(args, node)),
+        write: (args, node) => (++writes, put(args, node)),
+      },`,
+    );
+    const { valid, reason, read } = await project.run({ system });
+    expect(valid).toBe('unknown');
+    expect(reason).toMatch(
+      /^operations kept failing because the client threw SyntaxError at \d+\.system\.ts:6:/,
+    );
+    expect(read('client.log')).toContain('| the key is ***\n');
+    expect(read('client.log')).toMatch(/at parse \(file:.*\.system\.ts:6:35\)/);
+  });
+
   it.each([
     ['', "setup() { console.error('goodbye'); process.exit(3); },", /exited with code 3\ngoodbye/],
     [

@@ -3,8 +3,9 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { type RunOptions, createRunRequest, run } from '../run/run.ts';
+import { type RunOptions, createRunRequest } from '../run/run.ts';
 import { simulate } from '../evaluate/simulate.ts';
+import { runWithoutReports } from './run-without-reports.ts';
 
 const defaults = {
   workload: 'rw',
@@ -42,8 +43,11 @@ export function createStoreProject() {
       return path;
     },
     async run(options: RunOptions) {
-      const result = await run({ ...defaults, store, ...options });
-      return { ...result, read: (file: string) => readFileSync(join(result.path, file), 'utf8') };
+      const result = await runWithoutReports({ ...defaults, store, ...options });
+      return {
+        ...result,
+        read: (file: string) => readFileSync(join(result.run.path, file), 'utf8'),
+      };
     },
     /** Expects two simulations of a plan to send the same bytes at the same times. */
     async simulateTwice(options: RunOptions) {
