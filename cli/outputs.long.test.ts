@@ -63,6 +63,8 @@ function expectWithinLimits(output: string, exitCode: number): void {
   ]);
   expect(output.split('exited with code 7'), output).toHaveLength(exitCode === 0 ? 1 : 2);
   expect(output).toMatch(/^tested /mu);
+  // By the time of the next command, `latest` is another run.
+  expect(output).not.toContain('replay latest');
 }
 
 it.for(cases)('%s fits on one screen, and has one next command', async ([name, line, expected]) => {

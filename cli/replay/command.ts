@@ -72,7 +72,7 @@ export default class Replay extends TestCommand {
     const { args, flags } = await this.parse(Replay);
     const { quiet, verbose, junit, markdown, debug, json: _, ...options } = flags;
     await publisher.reserveFiles({ junit, markdown });
-    const { findResult, isForeignHistory } = await import('../../results/kinds.ts');
+    const { findResult, isForeignHistory, locateResult } = await import('../../results/kinds.ts');
     const validated = validateOptions(replayOptions, options);
     if (debug !== undefined) {
       const { debugRun } = await import('../../api/replay/debug.ts');
@@ -81,7 +81,8 @@ export default class Replay extends TestCommand {
     }
     const { isBugFile } = await import('../../api/bugs/project-bugs.ts');
     const { parseBugAddress } = await import('../../api/bugs/saved-bug.ts');
-    const isRun = parseBugAddress(validated.store, args.run).bugNumber !== undefined;
+    const address = parseBugAddress(validated.store, args.run);
+    const isRun = address.bugNumber !== undefined;
     const { kind, path } =
       isRun || isBugFile(args.run) || isForeignHistory(validated.store, args.run)
         ? { kind: 'other', path: args.run }
@@ -97,10 +98,16 @@ export default class Replay extends TestCommand {
     const { createReplayOutcome } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeRun } = await import('../shared/progress-line.ts');
+    const { formatPath } = await import('../shared/project.ts');
+    // A replay becomes `latest` itself, so the command that repeats it must name the saved run.
+    const saved = locateResult(validated.store, address.run, ['run']);
+    const suffix = isRun ? `#${address.bugNumber}` : '';
+    const target = saved === undefined ? args.run : `${formatPath(saved.path)}${suffix}`;
+    const command = this.typed(args.run, target);
     const replayed = await withProgress(
       { quiet: quiet || this.jsonEnabled(), describe: describeRun },
       (progress) => replay({ ...options, run: path, ...progress }),
     );
-    return createReplayOutcome(replayed, { command: this.typed(), verbose });
+    return createReplayOutcome(replayed, { command, verbose });
   }
 }

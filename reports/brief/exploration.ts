@@ -19,7 +19,7 @@ import {
 } from './rows.ts';
 
 /** The numbers of statements that the table of a failure may have. */
-const tableSizes = [9, 7, 5, 3];
+const tableSizes = [9, 8, 7, 5, 3];
 
 /** Formats what follows the headline of an exploration: its first failure, and a count of the rest. `command` runs it again. */
 export function formatBriefExploration(
@@ -65,7 +65,7 @@ function listFailureBlocks(failure: Failure, headline: string): Block[] {
   const tables = tableSizes.map((size) =>
     formatTextTable(tabulateFailure(steps, size), { wraps: false }),
   );
-  const rows = finding === undefined ? [] : formatFinding(finding, screenWidth - labelWidth, 1);
+  const rows = finding === undefined ? [] : formatFinding(finding, screenWidth - labelWidth, 2);
   const logged = log.find((line) => !isRepeat(line, headline)) ?? '';
   return [
     createRow('seen', isRepeat(message, headline) ? '' : message, weights.caveat),
@@ -88,6 +88,8 @@ function listUntried(scenario: ScenarioResult): string[] {
   const { comparison } = scenario;
   return [
     ...(leftOut === null ? [] : [`further cases (${leftOut})`]),
-    ...(comparison === undefined ? [] : [`comparing ${formatNotCompared(comparison)}`]),
+    ...(comparison === undefined
+      ? []
+      : [`a comparison of other state (${formatNotCompared(comparison)})`]),
   ];
 }
