@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs';
 
-/** Lists the IDs in the tables of one section of the manual's pages on verdicts. */
+/** Lists the IDs in the table of one command on the manual's page on verdicts. */
 export function listDocumentedConditions(heading: string): readonly (string | undefined)[] {
-  const sections = ['verdicts.md', 'command-verdicts.md'].flatMap((page) =>
-    readFileSync(new URL(`../../docs/reference/${page}`, import.meta.url), 'utf8').split('\n## '),
-  );
-  const section = sections.find((each) => each.startsWith(`${heading}\n`)) ?? '';
+  const page = readFileSync(new URL('../../docs/reference/verdicts.md', import.meta.url), 'utf8');
+  const section = page.split('\n### ').find((each) => each.startsWith(`${heading}\n`)) ?? '';
   return [...section.matchAll(/^\| `([\w-]+)`/gm)].map(([, id]) => id);
 }

@@ -3,7 +3,6 @@ import type { OpEvent } from '../../core/history/event.ts';
 import { listOperationEvidence } from './evidence.ts';
 import { historyOf } from '../../core/history/history.ts';
 import { listRoles } from '../../core/system/roles.ts';
-import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
 import type { Execution } from '../execution.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
@@ -202,8 +201,4 @@ it.each([
   expect(verdict.valid).toBe(valid);
   expect(findings.map(({ kind }) => kind)).toEqual(kinds);
   expect(findings.at(-1)?.summary).toBe('it refused');
-});
-
-it('the manual lists the conditions of VALID that the code checks, in the same order', () => {
-  expect(listDocumentedConditions('Conditions')).toEqual(ids);
 });

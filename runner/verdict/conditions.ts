@@ -49,8 +49,8 @@ import {
 } from '../findings/findings.ts';
 import { type Circumstances, isAtStandstill } from '../findings/observation.ts';
 
-// A run is valid if it meets every condition below. docs/reference/verdicts.md has a row for each
-// `id`, and a test keeps the two in agreement.
+// A run is valid if it meets every condition below. docs/guides/troubleshooting.md has a remedy
+// for each `id` that can make a run unknown, and a test keeps the two in agreement.
 
 /** The facts about a finished run that the conditions read. */
 export interface RunFacts extends Pick<Results, 'faults' | 'stats'> {

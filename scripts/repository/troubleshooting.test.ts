@@ -9,14 +9,11 @@ import { runConditions } from '../../runner/verdict/conditions.ts';
 
 const page = readFileSync(new URL('../../docs/guides/troubleshooting.md', import.meta.url), 'utf8');
 const section = page.split('\n## ').find((each) => each.startsWith('UNKNOWN verdicts\n')) ?? '';
-const commandVerdicts = readFileSync(
-  new URL('../../docs/reference/command-verdicts.md', import.meta.url),
-  'utf8',
-);
+const verdicts = readFileSync(new URL('../../docs/reference/verdicts.md', import.meta.url), 'utf8');
 
 /** The conditions of other commands than `run` have their remedy in the last cell of their row. */
 const withRemedy = Array.from(
-  commandVerdicts.matchAll(/^\| `([\w-]+)`.*\| [^ |][^|]*\|$/gm),
+  verdicts.matchAll(/^\| `([\w-]+)`.*\| [^ |][^|]*\|$/gm),
   ([, id]) => id,
 );
 
