@@ -153,8 +153,8 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     expect(readFileSync(join(saved[0]!, 'timeline.log'), 'utf8')).toContain('lost power');
     const { experiment, calls } = bugs[0]!;
     expect(calls).toHaveLength(1);
-    // The measurement, three seeds and one repetition; the experiment; one run for the call's stack.
-    expect(readFileSync(starts, 'utf8')).toHaveLength(5 + experiment!.runs + 1);
+    // The measurement and three seeds; the experiment, whose whole run is the repetition; one run for the call's stack.
+    expect(readFileSync(starts, 'utf8')).toHaveLength(4 + experiment!.runs + 1);
   });
 
   it('races if it checks and updates under separate locks', async () => {

@@ -5,9 +5,9 @@ const fresh: ThreadLoad = { threads: 0, begun: 0, busyMs: 0, waiting: 0, expecte
 
 it.each<[string, Partial<ThreadLoad>, number]>([
   ['a short campaign that begins', { expected: 30 }, 1],
-  ['a long campaign that begins', { expected: 3000 }, 22],
+  ['a long campaign that begins', { expected: 3000 }, 21],
   ['quick runs on a cold thread', { expected: 30, threads: 1, begun: 2, busyMs: 1900 }, 1],
-  ['a first run that takes long', { expected: 10, threads: 1, begun: 1, busyMs: 9000 }, 10],
+  ['a first run that takes long', { expected: 10, threads: 1, begun: 1, busyMs: 9000 }, 9],
   ['the end of a long campaign', { expected: 500, threads: 1, begun: 499, busyMs: 90_000 }, 1],
   ['a young search of unknown length', { threads: 1, begun: 40, busyMs: 8000 }, 1],
   ['an older one', { threads: 2, begun: 200, busyMs: 33_000 }, 5],

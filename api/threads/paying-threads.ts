@@ -32,5 +32,5 @@ export function countPayingThreads(load: ThreadLoad): number {
   const taskMs = Math.max(minTaskMs, doneMs / Math.max(1, begun));
   const knownMs = taskMs * Math.max(waiting, (expected ?? 0) - begun);
   const unknownMs = expected === undefined || waiting > 0 ? doneMs : 0;
-  return 1 + Math.floor(Math.max(knownMs, unknownMs) / minWorkMs);
+  return Math.max(Math.floor(knownMs / minWorkMs), 1 + Math.floor(unknownMs / minWorkMs));
 }

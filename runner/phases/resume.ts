@@ -63,14 +63,7 @@ export async function resumeWorkload(
 ): Promise<ResumeResult> {
   const { stage: name, sinceNs, minMs = 0, timeoutMs = recoveryStepMs, onSuccess } = options;
   const { test, recorder, workers, earlyStop } = context;
-  const tally = new Tally(sinceNs, test.workload.setup ?? []);
-  const service = new NodeService(listNodesThatMustServe(context), () =>
-    context.observer.statusSamples.at(-1),
-  );
-  for (const event of recorder.history().events()) {
-    tally.add(event);
-    service.add(event);
-  }
+  const { tally, service } = countHistory(context, sinceNs);
   const startNs = recorder.nowNs();
   let endNs = startNs;
   // A replay sends all of its operations, since a later one may reproduce the failure.
@@ -146,10 +139,29 @@ export async function resumeWorkload(
   };
 }
 
+interface Counts {
+  readonly tally: Tally;
+  readonly service: NodeService;
+}
+
+/** Counts what has succeeded so far, for each kind of operation and for each node. */
+function countHistory(context: RunContext, sinceNs: number): Counts {
+  const { test, recorder, observer } = context;
+  const tally = new Tally(sinceNs, test.workload.setup ?? []);
+  const service = new NodeService(listNodesThatMustServe(context), () =>
+    observer.statusSamples.at(-1),
+  );
+  for (const event of recorder.history().events()) {
+    tally.add(event);
+    service.add(event);
+  }
+  return { tally, service };
+}
+
 /** A turn goes on after a failure, so only the operations themselves tell how long an outage lasted. */
 function addToLimit(
   { test, recorder, workers, recoveryTimer }: RunContext,
-  { tally, service }: { readonly tally: Tally; readonly service: NodeService },
+  { tally, service }: Counts,
   startNs: number,
 ): void {
   if (recoveryTimer === undefined) return;
