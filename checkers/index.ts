@@ -64,9 +64,7 @@ export interface CheckerEntry {
   readonly summary: string;
   /** Time complexity in n, the number of operations. */
   readonly cost: string;
-  /** The page of the manual that describes it, if not docs/reference/checkers.md. */
-  readonly page?: string;
-  /** The section of that page, if its heading is not the name of the checker. */
+  /** Its section in docs/reference/checkers.md, if the heading is not the name of the checker. */
   readonly section?: string;
   readonly create: (options?: CheckerOptions) => Checker;
 }
@@ -106,7 +104,7 @@ const entries: readonly CheckerEntry[] = [
     ),
     section: 'sessions',
   })),
-  { ...entry('about n', listAppend), page: 'transactions.md' },
+  entry('about n', listAppend),
   entry('n log n', monotonic),
   entry('n log n', lock),
   entry('n log n', () => watch),
@@ -123,9 +121,9 @@ const entries: readonly CheckerEntry[] = [
   entry('n', () => placement),
   entry('n', () => dht()),
   entry('size of the logs', logPatterns),
-  { ...entry('about n', rwRegister), page: 'transactions.md' },
-  { ...entry('n log n', () => longFork), page: 'transactions.md' },
-  { ...entry('n√n to n times clients', isolation), page: 'transactions.md' },
+  entry('about n', rwRegister),
+  entry('n log n', () => longFork),
+  entry('n√n to n times clients', isolation),
 ];
 
 /** Creates a registry entry, with the name and summary of the checker's default configuration. */
@@ -151,12 +149,9 @@ function resolveModel(model: CheckerOptions['model'] = 'cas-register', init?: Js
   return createModel(model, init === undefined ? {} : { init });
 }
 
-/** Returns the manual page and section that describe a checker. */
-export function pageOf({ name, page = 'checkers.md', section = name }: CheckerEntry): {
-  readonly page: string;
-  readonly section: string;
-} {
-  return { page, section };
+/** Returns the section of the manual that describes a checker. */
+export function sectionOf({ name, section = name }: CheckerEntry): string {
+  return section;
 }
 
 /** Every checker by name. */

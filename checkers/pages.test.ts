@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { inProcess } from '../cli/testing/in-process.ts';
-import { checkers, pageOf } from './index.ts';
+import { checkers, sectionOf } from './index.ts';
 
 const root = join(import.meta.dirname, '..');
 const docs = join(root, 'docs');
@@ -63,8 +63,10 @@ describe('docs/appendix/verdicts.md', () => {
 
 describe.each(Object.values(checkers))('the manual for $name', (checker) => {
   it('has a section and an example', () => {
-    const { page, section } = pageOf(checker);
-    expect(readFileSync(join(docs, 'reference', page), 'utf8')).toContain(`\n## ${section}\n`);
+    const section = sectionOf(checker);
+    expect(readFileSync(join(docs, 'reference', 'checkers.md'), 'utf8')).toContain(
+      `\n## ${section}\n`,
+    );
     expect(examples.map((each) => each.checker)).toContain(section);
   });
 });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkers, pageOf } from '../../checkers/index.ts';
+import { checkers, sectionOf } from '../../checkers/index.ts';
 import { linearizable } from '../../checkers/linearizability/index.ts';
 import { createBundledModel } from '../../checkers/models/index.ts';
 import { sessions } from '../../checkers/sessions.ts';
@@ -91,7 +91,7 @@ describe('the steps have what the headline names, and agree with the history and
   it.each(Object.values(checkers))('for $name', async (entry) => {
     const logs = () => [{ node: 'n1', lines: ['panic: no leader'] }];
     const checker = entry.create({ model: 'register', logs });
-    const operations = readExample(pageOf(entry).section);
+    const operations = readExample(sectionOf(entry));
     let invalid = 0;
     await fc.assert(
       fc.property(fc.nat(), async (seed) => {
@@ -122,7 +122,7 @@ it.each(Object.values(checkers).filter(({ name, section }) => !section && name !
   'the witness of $name does not depend on the wording of its verdict',
   async (entry) => {
     const logs = () => [{ node: 'n1', lines: ['panic: no leader'] }];
-    const history = historyOf(disturb(readExample(pageOf(entry).section), 1));
+    const history = historyOf(disturb(readExample(sectionOf(entry)), 1));
     const original = await entry.create({ model: 'register', logs }).check(history, {});
     const reworded = JSON.parse(JSON.stringify(original), (field, value: unknown) =>
       field === 'summary' || field === 'words' ? hash('sha1', String(value)) : value,

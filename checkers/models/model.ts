@@ -126,7 +126,7 @@ export function keepsState(model: Model, operation: ModelOperation): boolean {
   return model.versioning?.assumeVersion === undefined && model.readOnly?.(operation) === true;
 }
 
-/** How to use a model, for `dtest list` and docs/reference/models.md. */
+/** How to use a model, for `dtest list` and docs/reference/checkers.md. */
 export interface ModelUsage {
   /** The input and output of each operation: `push element; pop → element, null when empty`. */
   readonly exchanges: string;

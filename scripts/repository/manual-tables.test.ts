@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { formatPage } from '../docs/format-page.ts';
 import { formatSupport, stages } from '../docs/fault-support.ts';
-import { checkers, pageOf } from '../../checkers/index.ts';
+import { checkers, sectionOf } from '../../checkers/index.ts';
 import { models } from '../../checkers/models/index.ts';
 import { type SettingSpec, formatDefault } from '../../core/options/settings.ts';
 import type { System } from '../../core/system/system.ts';
@@ -32,8 +32,7 @@ const tables: Readonly<Record<string, () => Table>> = {
   checkers: () => ({
     columns: ['checker', '`valid` means that', 'complexity'],
     rows: Object.values(checkers).map((checker) => {
-      const { page, section } = pageOf(checker);
-      const link = `${page === 'checkers.md' ? '' : page}#${section}`;
+      const link = `#${sectionOf(checker)}`;
       return [`[${code(checker.name)}](${link})`, checker.summary, checker.cost];
     }),
   }),
