@@ -35,7 +35,7 @@ const interleavedBasis: Basis = {
 
 /**
  * Lower bound on the variation between sessions, and the value assumed without sibling benchmarks
- * (docs/reference/statistics.md). Sessions vary more than their rounds do, because of background load and
+ * (see README.md). Sessions vary more than their rounds do, because of background load and
  * the layout of memory and files.
  */
 const minSessionSpread = 0.02;

@@ -19,7 +19,7 @@ export interface RunGroup {
 
 /**
  * Lower bound on run-to-run variation, and the value assumed without sibling runs, which was observed
- * on shared machines (docs/reference/statistics.md).
+ * on shared machines (see README.md).
  */
 const minRunSpread = 0.05;
 const defaultRunSpread = 0.25;
