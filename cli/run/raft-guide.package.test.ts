@@ -6,7 +6,8 @@ import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts'
 import { resolveInstalled } from '../testing/installation.ts';
 
 const cwd = createSuiteDirectory();
-const page = readFileSync(join(import.meta.dirname, '../../docs/guides/raft.md'), 'utf8');
+const guide = readFileSync(join(import.meta.dirname, '../../docs/guides/topologies.md'), 'utf8');
+const page = guide.split('\n## ').find((each) => each.startsWith('Test your Raft\n')) ?? '';
 const commands = [...page.matchAll(/^\$ dtest (.*)/gm)].map(([, line]) => line!);
 
 it('every command of the guide to Raft tests the system file', () => {

@@ -1,5 +1,6 @@
-// A store with the interface of docs/guides/raft.md. n1 leads for ever and the others copy its log, but
-// n2 does not apply one entry. No client can notice that, because only the leader serves.
+// A store with the interface of "Test your Raft" in docs/guides/topologies.md. n1 leads for ever and the
+// others copy its log, but n2 does not apply one entry. No client can notice that, because only the
+// leader serves.
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
