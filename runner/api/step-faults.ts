@@ -68,7 +68,8 @@ export async function crashWithin(
   if (cluster.programs === undefined)
     throw new Error('expected a simulated program for a crash within a request; use --world sim');
   const { kind, variant } = fault;
-  let summary: string | undefined;
+  // The watch assigns it, which the compiler does not see.
+  let summary = undefined as string | undefined;
   const record = (phase: FaultEvent['phase'], details: JsonObject = {}): void => {
     const value = { variant, targets: [node.id], summary, ...details };
     recorder.fault({ fault: kind, faultId, phase, value });
@@ -79,12 +80,13 @@ export async function crashWithin(
     onCrash(text) {
       summary = text;
       record('begin');
-      record('active');
-      record('heal');
-      record('end', { seen: { struck: 1 } });
+      record('active', { seen: { effect: text } });
     },
   });
   if (at !== 'before') await write();
   if (typeof at !== 'number') watch.crash(`${at} a request`);
+  if (summary === undefined) return undefined;
+  record('heal');
+  record('end', { seen: { struck: 1 } });
   return summary;
 }
