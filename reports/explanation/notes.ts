@@ -83,10 +83,10 @@ function describeInvariant({ violation, rule }: Scene): string[] {
 /** The workload `api` sends one request at a time, so the last one is the suspect of a crash. */
 function describeLastWrite({ history, toNs, plan }: Scene): string[] {
   if (plan?.concurrency !== 1) return [];
-  const last = operationsOf(history).findLast(
-    ({ invoke }) => invoke.op === apiOps.write && invoke.timeNs <= toNs,
-  );
-  return isString(last?.invoke.value) ? [`The last write was ${last.invoke.value}`] : [];
+  const last = operationsOf(history).findLast(({ invoke }) => invoke.timeNs <= toNs)?.invoke;
+  return last?.op === apiOps.write && isString(last.value)
+    ? [`The last request was ${last.value}`]
+    : [];
 }
 
 /** What may settle the violation, and what else is wrong. */

@@ -240,6 +240,7 @@ function describe(transcript: Transcript, seen: ObservedDifference): Finding {
   return {
     summary: `${isReplica ? 'replicas differ in' : `${nameFault(steps)} changed`} the answer of ${request}: ${change}`,
     operation: listWrites(steps).at(-1)?.operation ?? '',
+    field,
     steps,
     requests: [...narrator.listSteps(), request],
     declaration: declareIntended(read.operation, field),

@@ -12,7 +12,7 @@ import type { Parts } from '../../registry/parts.ts';
 import { examineReads } from './changed-reads.ts';
 import { Controls } from './controls.ts';
 import { countWrites, hasSeenWrite, listOperationEntries } from './coverage.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, nameRule } from './finding.ts';
 import { examineCrash } from './torn-request.ts';
 import { examineTwin } from './twin.ts';
 
@@ -110,9 +110,10 @@ function summarizePass(transcript: Transcript, isGenerated: boolean): Verdict {
 }
 
 function createViolation(findings: readonly Finding[], controls: Controls): Verdict {
-  const parts = findings.map(({ summary, operation, steps, requests, declaration }): Verdict => {
+  const parts = findings.map((finding): Verdict => {
+    const { summary, steps, requests, declaration } = finding;
     const script = JSON.parse(JSON.stringify(controls.toScript(steps))) as JsonObject;
-    const rule = `answers differ after ${operation}`;
+    const rule = nameRule(finding);
     const witness = { anomaly: 'changed answer' };
     return {
       checker,

@@ -19,8 +19,10 @@ import { shorten } from '../../../core/visible-text.ts';
 export interface Finding {
   /** One sentence without a full stop. */
   readonly summary: string;
-  /** The last write that it needs. The same mistake shows in many reads and after many faults, so only this identifies it. */
+  /** The last write that it needs. */
   readonly operation: string;
+  /** The field that differs. Absent if there is no single one. */
+  readonly field?: string;
   readonly steps: readonly Step[];
   /** One line for each step. */
   readonly requests: readonly string[];
@@ -110,7 +112,16 @@ export function nameFault(steps: readonly Step[]): string {
     : `the fault ${kind ?? ''}`;
 }
 
-export function declareIntended(operation: string, field?: string): string {
-  const isWhole = field === undefined || field === '' || field === statusField;
-  return isWhole ? `without: ['${operation}']` : `ignore: ['${operation} ${field}']`;
+/** The same mistake shows in many reads and after many faults, so neither is a part of its name. */
+export function nameRule({ operation, field = '' }: Finding): string {
+  const place = isWhole(field) ? '' : ` in ${field.split('.').at(-1) ?? ''}`;
+  return `answers differ${place} after ${operation}`;
+}
+
+function isWhole(field: string): boolean {
+  return field === '' || field === statusField;
+}
+
+export function declareIntended(operation: string, field = ''): string {
+  return isWhole(field) ? `without: ['${operation}']` : `ignore: ['${operation} ${field}']`;
 }

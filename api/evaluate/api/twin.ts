@@ -190,6 +190,7 @@ function describe(transcript: Transcript, found: Divergence): Finding {
   return {
     summary: `${nameFault(steps)} changed the later answer of ${text}: ${change}`,
     operation: listWrites(steps).at(-1)?.operation ?? '',
+    field,
     steps,
     requests: [...narrator.listSteps(), ...(step.kind === 'write' ? [] : [text])],
     declaration: declareIntended(request.operation, field),
