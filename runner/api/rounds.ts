@@ -18,8 +18,17 @@ const longPauseMs = 65_000;
 const longPauseShares = { alone: 0.2, cluster: 0.02 };
 /** A crash that waits for a long request falls back to any request after this many writes. */
 const maxArmedWrites = 100;
+const roundsBeforeCrash = 3;
+/** The share of crashes that wait for a long request. */
+const longShare = 0.9;
 /** The faults that restart a process without needing anything else. */
 const restarts = ['kill', 'stop', 'restart', 'power'];
+
+/** The storage call at which a crash comes, and the operations that it waits for. */
+interface Aim {
+  readonly at: number;
+  readonly isTarget: (operation: string) => boolean;
+}
 
 export class Rounds {
   readonly #run: RunContext;
@@ -33,7 +42,9 @@ export class Rounds {
     this.#run = run;
     this.#sequence = sequence;
     this.#rng = rngOf(run.test.plan.seed, 'api');
-    this.#source = new RequestSource(operations, this.#rng.split('requests'));
+    // A crash chooses among the operations that it has seen.
+    const isEven = run.test.plan.faults.some(isCrash);
+    this.#source = new RequestSource(operations, this.#rng.split('requests'), { isEven });
   }
 
   async perform(): Promise<void> {
@@ -85,38 +96,46 @@ export class Rounds {
 
   /** A request with more storage calls than usual may commit in parts, so most crashes wait for such a one. */
   async #crash(fault: ScriptedFault): Promise<void> {
-    const counts: (readonly [operation: string, calls: number])[] = [];
-    await this.#writeSome(async (request) => {
+    const counts = await this.#countStorageCalls();
+    const [, usual = 1] = counts[Math.floor(counts.length / 3)] ?? [];
+    const long = new Map(counts.filter(([, calls]) => calls > usual));
+    // Each has the same chance, however often it is sent. An operation may also become long later.
+    const aims: Aim[] = [
+      ...[...long].map(([name, calls]) => ({
+        at: this.#rng.pick([usual + 1, this.#rng.int(2, calls)]),
+        isTarget: (operation: string) => operation === name,
+      })),
+      { at: usual + 1, isTarget: (operation) => !long.has(operation) },
+    ];
+    const chosen = this.#rng.float() < longShare ? this.#rng.shuffle(aims).slice(0, 2) : [];
+    for (const aim of chosen) {
+      for (let turn = 0; turn < maxArmedWrites; turn++)
+        if (await this.#tryCrash(fault, aim)) return;
+    }
+    for (let turn = 0; turn < maxArmedWrites; turn++) {
+      const aim = { at: this.#rng.int(1, usual), isTarget: () => true };
+      if (await this.#tryCrash(fault, aim)) return;
+    }
+  }
+
+  /** Sends writes, and lists those that have stored something, by their number of calls. */
+  async #countStorageCalls(): Promise<(readonly [operation: string, calls: number])[]> {
+    const counts: (readonly [string, number])[] = [];
+    const send: Send = async (request) => {
       using watch = this.#run.cluster.programs?.watchStorage(this.#sequence.getWriter().id);
       const sent = await this.#write(request);
       counts.push([request.operation, watch?.countCalls() ?? 0]);
       return sent;
-    });
-    const stored = counts
-      .filter(([, calls]) => calls > 0)
-      .sort(([, one], [, other]) => one - other);
-    const [, usual = 1] = stored[Math.floor(stored.length / 3)] ?? [];
-    // An operation that is always long, such as a compaction, would otherwise get most crashes.
-    const long = new Map(stored.filter(([, calls]) => calls > usual));
-    const spared = [...long.keys()].filter(() => this.#rng.float() < 0.5);
-    const longest = Math.max(2 * usual, ...long.values());
-    const preferred = this.#rng.pick([
-      usual + 1,
-      usual + 1,
-      this.#rng.int(usual + 1, longest),
-      this.#rng.int(1, usual),
-    ]);
-    for (let turn = 0; turn < 2 * maxArmedWrites && !this.#run.earlyStop.signal.aborted; turn++) {
-      const isAimed = turn < maxArmedWrites;
-      const at = isAimed ? preferred : this.#rng.int(1, usual);
-      if (await this.#tryCrash(fault, at, isAimed ? spared : [])) return;
-    }
+    };
+    for (let round = 0; round < roundsBeforeCrash; round++) await this.#writeSome(send);
+    return counts.filter(([, calls]) => calls > 0).sort(([, one], [, other]) => one - other);
   }
 
-  async #tryCrash(fault: ScriptedFault, at: number, spared: readonly string[]): Promise<boolean> {
+  async #tryCrash(fault: ScriptedFault, { at, isTarget }: Aim): Promise<boolean> {
+    if (this.#run.earlyStop.signal.aborted) return false;
     let crashed: { readonly id: number; readonly write: ScriptedRequest } | undefined;
     await this.#source.write(async (request) => {
-      if (crashed === undefined && spared.includes(request.operation)) return this.#write(request);
+      if (crashed === undefined && !isTarget(request.operation)) return this.#write(request);
       const write = { ...request, id: this.#nextId++ };
       if (crashed !== undefined) return { id: write.id, answer: unsent };
       const id = this.#nextId++;

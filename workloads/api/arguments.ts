@@ -22,6 +22,9 @@ const pools: Readonly<Record<Leaf['type'], readonly Json[]>> = {
 
 /** A plain request takes only this many values of a pool. */
 const plainValues = 4;
+/** This share of the reads names one of the last few values that writes have named. */
+const recentShare = 0.3;
+const recentValues = 2;
 /** The records that a request may nest, apart from those that it must. */
 const maxDepth = 6;
 
@@ -76,6 +79,8 @@ export class ArgumentSource {
   readonly #known: KnownValues;
   /** Whether a record's only nested record is always present. A service that crashes without it would end every run. */
   readonly #isThorough: boolean;
+  /** The known values that writes have named, the newest last. */
+  readonly #written: KnownValue[] = [];
   readonly #scores = new Map<string, Map<string, Score>>();
 
   constructor(rng: Rng, known: KnownValues) {
@@ -219,18 +224,24 @@ export class ArgumentSource {
         (sum, { key }) => sum + this.#getScore(place.slot, key).tried,
         0,
       );
-      drawing.isPremature ||=
-        shape.type === 'name' && triedLiterals >= 3 && !literals.some(isAccepted);
+      // The refusals may have had another cause, such as a missing parent, so some attempts continue.
+      const isFutile = shape.type === 'name' && !literals.some(isAccepted);
+      drawing.isPremature ||= isFutile && this.#rng.float() > 0.2 + 3 / triedLiterals;
       drawing.leaves.push({ place, shape, literal: chosen.value as Json });
       return chosen.value as Json;
     }
     const known = this.#pickKnown(chosen.value as readonly KnownValue[], operation.isRead);
+    if (!operation.isRead) this.#written.push(known);
     drawing.leaves.push({ place, shape, known });
     return known.reference ?? known.value;
   }
 
   /** A write prefers the newest object that still exists. Reads must cover all of them. */
   #pickKnown(values: readonly KnownValue[], isRead: boolean): KnownValue {
+    // A crash or a power loss harms the objects of the last writes.
+    const recent = this.#written.slice(-recentValues).filter((each) => values.includes(each));
+    if (isRead && recent.length > 0 && this.#rng.float() < recentShare)
+      return this.#rng.pick(recent);
     return pickWeighted(
       values,
       ({ refusals }, at) => 0.3 ** Math.min(refusals, 4) / (isRead ? 1 : values.length - at),

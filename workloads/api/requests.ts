@@ -35,11 +35,12 @@ export class RequestSource {
   /** The reads that have been accepted, by their text. They may find an object that was deleted since. */
   readonly #earlierReads = new Map<string, ApiRequest>();
 
-  constructor(operations: readonly ApiOperation[], rng: Rng) {
+  /** `isEven` favors no operation of the run's groups. */
+  constructor(operations: readonly ApiOperation[], rng: Rng, { isEven = false } = {}) {
     this.#rng = rng;
     this.#operations = operations;
     this.#arguments = new ArgumentSource(rng, this.#known);
-    this.#weights = weighWrites(operations, rng);
+    this.#weights = weighWrites(operations, rng, isEven ? [1] : [0.05, 1, 1, 3]);
   }
 
   /** How many operations the run concentrates on. */
@@ -184,7 +185,11 @@ function selectEvenly(requests: readonly ApiRequest[], count: number): ApiReques
  * Each run has one or two groups of a large API, and favors some of their operations (swarm testing, Groce
  * et al. 2012). Otherwise a deletion or a compaction would always hide what the others have done.
  */
-function weighWrites(operations: readonly ApiOperation[], rng: Rng): Map<ApiOperation, number> {
+function weighWrites(
+  operations: readonly ApiOperation[],
+  rng: Rng,
+  favors: readonly number[],
+): Map<ApiOperation, number> {
   const writes = operations.filter(({ isRead }) => !isRead);
   const specific = writes.filter(({ isGeneric }) => isGeneric !== true);
   const isLarge = specific.length > maxWritesInFocus;
@@ -200,7 +205,7 @@ function weighWrites(operations: readonly ApiOperation[], rng: Rng): Map<ApiOper
         !isDeletion(operation) && focused.some((each) => maySupply(operation, each));
       if (isSupplier) return [operation, 1];
       if (focused.includes(operation))
-        return [operation, rng.pick([0.05, 1, 1, 3]) * (isDeletion(operation) ? 0.25 : 1)];
+        return [operation, rng.pick(favors) * (isDeletion(operation) ? 0.25 : 1)];
       // An object may need one of another group. The groups of a command language share only their keys.
       const mayBeNeeded = operation.path.length > 0 && !isDeletion(operation);
       if (operation.isGeneric === true) return [operation, 0.05];
