@@ -101,7 +101,7 @@ describe('dtest campaign', () => {
       reject: false,
     });
     for await (const line of child.iterable({ from: 'stderr' })) {
-      if (line.includes('runs ·')) child.kill('SIGINT');
+      if (line.includes('dtest campaign ·')) child.kill('SIGINT');
       if (line.includes('ending after')) break;
     }
     const { exitCode, stdout } = await child;
