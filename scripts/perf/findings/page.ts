@@ -47,7 +47,7 @@ the valid runs when the mitigation replaces the last arguments of the command. [
 Every run has a new cluster and a new seed, in the \`local\` world unless the command names another. _Time_ is the median time from the start of the
 cluster to the verdict. A dash means that there are no measurements. [Validation](../concepts/validation.md#database-findings) describes the machine.
 
-The counts are for the versions in [Testing databases](../guides/databases.md#versions).
+The counts are for the versions in [Bundled systems](../guides/databases.md#versions).
 
 ${table(['product', 'name', 'finding', 'invalid', 'time', 'command', 'mitigation', 'then valid'], shown)}
 
