@@ -42,7 +42,7 @@ async function expectNoCommandToPass(path: string): Promise<void> {
   expect(checked.exitCode, checked.stdout + checked.stderr).toBe(2);
   expect(read('junit.xml')).toContain('<failure');
   expect((await dtest('compare', path, path)).exitCode).toBe(254);
-  expect((await readEntry(path, Date.now()))?.valid).not.toBe('valid');
+  expect((await readEntry(path))?.valid).not.toBe('valid');
 }
 
 it.for(['starting', 'running', 'healing', 'final', 'stopping', 'checking'])(

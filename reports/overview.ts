@@ -13,7 +13,7 @@ export type OverviewRow = readonly [label: string, text: string];
 const maxListed = 9;
 const maxIdleGroups = 2;
 /** The names of the other faults explain themselves. */
-const ambushMeaning = ' (faults at critical moments)';
+const ambushMeaning = ' (faults timed by events such as a write)';
 
 /** Says what a run tested and what it did not try. */
 export function listOverview(run: Run): OverviewRow[] {

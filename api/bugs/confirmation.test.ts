@@ -8,8 +8,8 @@ function describePasses(passes: number, source: RateSource): string {
 }
 
 it('after too few passes, advises to remember only a bug that has no file', () => {
-  expect(describePasses(2, 'campaign')).toContain('add --budget 36, or use dtest remember');
-  expect(describePasses(2, 'bug-file')).toMatch(/; add --budget 36$/u);
+  expect(describePasses(2, 'campaign')).toContain('with some to spare), or run dtest remember');
+  expect(describePasses(2, 'bug-file')).toMatch(/; add --budget 36 \([^)]+\)$/u);
 });
 
 it('says how to measure a rate that the bug file lacks', () => {

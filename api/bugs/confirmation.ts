@@ -92,11 +92,11 @@ export function findMissingBudget(confirmation: Confirmation): number | undefine
 function adviseOnTooFewPasses(confirmation: Confirmation): string {
   const { passes, inconclusive = 0, whyInconclusive = '' } = confirmation;
   const budget = findMissingBudget(confirmation);
-  const addBudget = `add --budget ${budget}`;
+  const addBudget = `add --budget ${budget} (a limit of runs, with some to spare)`;
   if (inconclusive <= passes) {
     return isRemembered(confirmation)
       ? addBudget
-      : `${addBudget}, or use dtest remember before the fix to find a plan that fails more often`;
+      : `${addBudget}, or run dtest remember before the fix, which looks for faults that show it more often`;
   }
   const uncounted = `${plural(inconclusive, 'other run')} did not count, most often because ${whyInconclusive}`;
   return budget === undefined ? uncounted : `${addBudget}; ${uncounted}`;

@@ -37,7 +37,7 @@ export function listUnsupported(
   )
     faults.push(
       createUntried(
-        'faults at system calls',
+        'I/O errors and crashes in the middle of a write',
         '--world sim has them, and repeats a run from its seed',
       ),
     );

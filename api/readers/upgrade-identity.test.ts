@@ -75,7 +75,7 @@ it.each([
   [false, 'Key::operator', 'a lambda called by flush'],
 ])('a crash in a lambda stays known: %s for %s and %s', (isCovered, old, place) => {
   const toIdentity = (name: string) => ({ failure: `a segmentation fault in ${name}` });
-  expect(covers(load(toIdentity(old)), { identity: toIdentity(place) })).toBe(isCovered);
+  expect(covers(load(toIdentity(old)), { identity: toIdentity(place), title: '' })).toBe(isCovered);
 });
 
 it('another symptom of its checker does not confirm its fix', () => {

@@ -45,7 +45,9 @@ it('a larger budget is advised only if most runs have counted', () => {
     return decide(replayConditions, { ...complete, confirmation }).unmet[0]!.reason;
   };
   expect(explain(1)).toContain('add --budget 36');
-  expect(explain(6)).toContain('add --budget 144; 6 other runs did not count');
+  expect(explain(6)).toContain(
+    'add --budget 144 (a limit of runs, with some to spare); 6 other runs did not count',
+  );
   expect(explain(498)).toContain('498 other runs did not count, most often because X');
   expect(explain(498)).not.toContain('--budget');
 });

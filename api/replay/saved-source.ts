@@ -188,7 +188,7 @@ async function followBug(
 }
 
 function listEditedSystemFile({ systemFile }: Plan, { file }: System): string[] {
-  return systemFile?.sha256 === file?.sha256 ? [] : [String(file?.path)];
+  return systemFile?.sha256 === file?.sha256 ? [] : [`the system file ${file?.path}`];
 }
 
 /** Names the program that dtest builds, if it differs from the one that a plan recorded. */

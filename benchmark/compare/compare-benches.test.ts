@@ -19,7 +19,9 @@ describe('a comparison of benchmarks', () => {
     const throughput = rows.filter(({ figure }) => figure === 'throughput');
     expect(throughput.map(({ verdict }) => verdict)).toEqual(['worse', 'worse']);
     expect(throughput[0]!.change!.estimate).toBeCloseTo(-25, -1);
-    expect(reason).toMatch(/^In throughput over 2 cells, new \(0\.\d\d×\) is slower than old$/u);
+    expect(reason).toMatch(
+      /^In throughput over 2 configurations, new \(0\.\d\d×\) is slower than old$/u,
+    );
     expect(exitCode).toBe(0);
   });
 
@@ -128,7 +130,7 @@ describe('a comparison of benchmarks', () => {
   it('calls systems equivalent only if the intervals lie within the margin', () => {
     const quiet = compareBenches(pair({ noise: 0.005 }), none);
     expect(quiet.reason).toBe(
-      'In throughput over 2 cells, paxos (1.00×) is within 5 % of raft on average',
+      'In throughput over 2 configurations, paxos (1.00×) is within 5 % of raft on average',
     );
     expect(chooseTone(quiet)).toBe('valid');
     const noisy = compareBenches(pair({ noise: 0.08 }), none);
@@ -170,7 +172,7 @@ describe('a comparison of benchmarks', () => {
       return [saved({ ...bench, rounds })];
     };
     expect(compareBenches(limit(' c64'), none).reason).toMatch(
-      /^In throughput over 1 of 2 cells, paxos \(0\.\d\d×\) is slower than raft$/u,
+      /^In throughput over 1 of 2 configurations, paxos \(0\.\d\d×\) is slower than raft$/u,
     );
     expect(compareBenches(limit(' c'), none).reason).toMatch(/^inconclusive: dtest itself/u);
   });
@@ -204,7 +206,7 @@ describe('a comparison of benchmarks', () => {
     const noisy = withRatios([0.5, 0.7, 0.9], [0.85, 0.7, 0.55]);
     const { rows, reason } = compareBenches(noisy, { ...none, metrics: ['throughput'] });
     expect(rows.map(({ outcome }) => outcome)).toEqual(['inconclusive', 'inconclusive']);
-    expect(reason).toBe('In throughput over 2 cells, paxos (0.68×) is slower than raft');
+    expect(reason).toBe('In throughput over 2 configurations, paxos (0.68×) is slower than raft');
     const gated = compareBenches(noisy, { ...none, gates: parseGates('throughput<-5%') });
     expect(gated).toMatchObject({ exitCode: 2, gates: [{ isInconclusive: true }] });
   });

@@ -103,7 +103,7 @@ export function compareOverall(
     const means = (cells[0] ?? []).map((_, round) =>
       computeGeometricMean(cells.map((values) => values[round] ?? Number.NaN)),
     );
-    const total = plural(baseline.cells.length, 'cell');
+    const total = plural(baseline.cells.length, 'configuration');
     const label = shared.length < baseline.cells.length ? `${shared.length} of ${total}` : total;
     const own = side.cells.filter((cell) => shared.some(({ key }) => key === cell.key));
     const rounds = { [figure]: means, errors: own.flatMap((cell) => cell.rounds.errors ?? []) };

@@ -27,7 +27,7 @@ describe('a new bug of a campaign', () => {
     const summary = await campaign(unsynced);
     const [bug] = summary.bugs;
     expect(bug).toMatchObject({ experiment });
-    const sentence = 'last fault that the failure needs came at';
+    const sentence = 'fault that triggers the failure came at';
     expect(formatBriefCampaign(summary)).toContain(sentence);
     expect(read(summary.path, 'summary.html')).toMatch(/href="#bug-1"[^]*<article id="bug-1"/);
     const report = read(bug?.example?.path, 'report.html');
@@ -53,6 +53,6 @@ describe('a new bug of a campaign', () => {
     expect([summary.valid, bug?.experiment]).toEqual(['invalid', undefined]);
     const shrunk = await shrink({ run: bug?.example?.path ?? '', store, budget: 26 });
     expect(shrunk).toMatchObject({ experiment });
-    expect(read(bug?.example?.path, 'summary.md')).toContain('last fault that the failure needs');
+    expect(read(bug?.example?.path, 'summary.md')).toContain('fault that triggers the failure');
   });
 });

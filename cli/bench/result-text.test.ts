@@ -69,7 +69,7 @@ it('five systems fit on one screen, and --verbose prints every cell', () => {
 
 it('a difference is explained in round trips, with the regions and the leader', () => {
   const text = print(addDistance(null));
-  expect(text).toContain('over 2 cells');
+  expect(text).toContain('over 2 configurations');
   expect(text).toContain(
     '30 ms round trip, ring (slowest) has 3.0× the round trips per write of star',
   );
@@ -79,7 +79,7 @@ it('a difference is explained in round trips, with the regions and the leader', 
 it('a cell that the delay mechanism limited is marked, and left out of the answer', () => {
   const bench = addDistance('late timers');
   const text = print(bench);
-  expect(text).toContain('over 1 of 2 cells');
+  expect(text).toContain('over 1 of 2 configurations');
   expect(text).toContain('limited by the delay mechanism (late timers)');
   expect(text).not.toContain('(slowest)');
   expect(buildBenchCharts(bench).sections[0]!.charts[1]).toMatchObject({

@@ -1,4 +1,5 @@
 import { formatArguments } from '../../api/options/arguments.ts';
+import { formatRunCommand } from '../../api/plan/command-line.ts';
 import { type TestFlags, testOptions } from '../../api/plan/options.ts';
 import { tryOptions } from '../../api/try/options.ts';
 import { findSystem } from '../../api/registry/find-system.ts';
@@ -18,9 +19,12 @@ export interface GivenTest {
   readonly options: TestFlags;
 }
 
+/** A run of this many intervals between faults has room for several of them. */
+const intervalsForFaults = 6;
+
 /**
  * Chooses the command after a run: `replay` after a failure, `try` if the client of a system file did not
- * work, `campaign` after a valid run, and otherwise the run's own.
+ * work, a longer run if there was no time for a fault, `campaign` after a valid run, and otherwise the run's own.
  */
 export async function chooseNextStep(run: Run, given: GivenTest): Promise<NextStep> {
   const { plan, results } = run;
@@ -41,14 +45,21 @@ export async function chooseNextStep(run: Run, given: GivenTest): Promise<NextSt
       formatArguments(tryOptions, { nodes, set }),
       'shows each request and its response',
     );
-  if (results.exitCode !== exitCodes.valid) return again;
+  // The file may have been moved during the run, which must not cost the verdict.
+  const system = await findSystem(given.system).catch(() => null);
+  if (system === null) return again;
+  const timeMs = intervalsForFaults * plan.nemesisIntervalMs;
+  const isTooShort = plan.nemesis.length > 0 && plan.faults.length === 0 && plan.timeMs < timeMs;
+  if (results.valid === 'unknown' && isTooShort)
+    return {
+      command: formatRunCommand({ ...plan, timeMs }, system),
+      purpose: 'lasts long enough for faults',
+    };
+  if (results.exitCode !== exitCodes.valid || plan.world === 'existing') return again;
   const flags = [
     ...formatArguments(testOptions, { ...given.options, system: undefined, world: undefined }),
     ...(given.workload === undefined ? [] : ['--workloads', given.workload]),
   ];
-  // The file may have been moved during the run, which must not cost the verdict.
-  const system = await findSystem(given.system).catch(() => null);
-  if (system === null || plan.world === 'existing') return again;
   if ((await whyNotSimulatedByCommand(system)) === null)
     return propose('campaign', [...flags, '--time-limit', '10m'], 'many runs, in the simulator');
   if (plan.world !== 'local' && plan.world !== 'docker') return again;

@@ -146,7 +146,7 @@ describe('bench-report.html', () => {
   it('starts with which system is faster, by how much and with what confidence', () => {
     const { reason } = comparison;
     expect(reason).toMatch(
-      /^In throughput over 1 of 2 cells, paxos \(0\.7\d×\) and null \(0\.\d\d×\) are slower than raft$/u,
+      /^In throughput over 1 of 2 configurations, paxos \(0\.7\d×\) and null \(0\.\d\d×\) are slower than raft$/u,
     );
     const places = [
       reason,

@@ -39,7 +39,7 @@ const allCosts: readonly Cost[] = [
   // Over a distance, most of the CPU time is that of idle nodes.
   {
     title: 'CPU µs',
-    noun: 'CPU time',
+    noun: 'CPU time per operation',
     pick: (round) => (round.network ? null : round.serverCpuPerOperationUs),
   },
   {

@@ -3,7 +3,7 @@ import { formatFinding, formatNotCompared } from '../exploration/comparison.ts';
 import { getExplorationOutcome } from '../exploration/outcome.ts';
 import { formatLeftOut } from '../exploration/steps.ts';
 import type { PinFormat } from '../exploration/text.ts';
-import { tabulateFailure } from '../exploration/trace-table.ts';
+import { conflictMark, tabulateFailure } from '../exploration/trace-table.ts';
 import { formatRoughDuration, plural } from '../format.ts';
 import { formatTextTable } from '../table.ts';
 import { labelWidth, screenWidth } from '../wrap.ts';
@@ -69,12 +69,19 @@ function listFailureBlocks(failure: Failure, headline: string): Block[] {
   const logged = log.find((line) => !isRepeat(line, headline)) ?? '';
   return [
     createRow('seen', isRepeat(message, headline) ? '' : message, weights.caveat),
-    { forms: tables.map((table) => table.split('\n')), weight: weights.advice },
+    { forms: tables.map(addLegend), weight: weights.advice },
     spacing,
     keep(rows),
     allowOmission(createRow('log', logged, weights.advice, 1)),
     createRow('note', isRepeat(doubt, headline) ? '' : doubt, weights.caveat, 4),
   ];
+}
+
+function addLegend(table: string): string[] {
+  const legend = table.includes(conflictMark)
+    ? [`(${conflictMark} marks the two statements that conflict)`]
+    : [];
+  return [...table.split('\n'), ...legend];
 }
 
 function describeWork(scenarios: readonly ScenarioResult[]): string {
@@ -90,6 +97,6 @@ function listUntried(scenario: ScenarioResult): string[] {
     ...(leftOut === null ? [] : [`further cases (${leftOut})`]),
     ...(comparison === undefined
       ? []
-      : [`a comparison of other state (${formatNotCompared(comparison)})`]),
+      : [`a comparison of files, memory and other state (${formatNotCompared(comparison)})`]),
   ];
 }

@@ -39,7 +39,7 @@ export function summarizeExperiment(experiment: FaultExperiment): string {
       return `the seed also fails without any fault${experiment.followsFinalRestart ? restart : ''}`;
     }
     case 'last-needed':
-      return `the last fault that the failure needs came ${locateAct(experiment.act)}`;
+      return `the fault that triggers the failure came ${locateAct(experiment.act)}`;
     case 'unfinished':
       return `the failure needs no fault after the one ${locateAct(experiment.act)}`;
   }
@@ -51,10 +51,10 @@ function locateAct(act: FaultAct): string {
 }
 
 /** Returns a clause such as `n2 killed (handover), by the ambush:handover fault`. */
-function describeAct({ text, fault, isBeginning }: FaultAct): string {
+function describeAct({ text, fault }: FaultAct): string {
   if (fault === undefined) return text;
   const name = fault.variant === undefined ? fault.name : `${fault.name}:${fault.variant}`;
-  return `${text}, ${isBeginning ? 'at the beginning of' : 'by'} the ${name} fault`;
+  return `${text}, by the ${name} fault`;
 }
 
 function describeExperiment(
@@ -63,7 +63,7 @@ function describeExperiment(
 ): string[] {
   const subject = isQuoted
     ? ''
-    : `for another violation than the headline's (${shorten(own, 200)}), `;
+    : `for another violation than the reported one (${shorten(own, 200)}), `;
   const summary = subject + summarizeExperiment(experiment);
   return [
     `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`,
@@ -129,8 +129,8 @@ export function markNeededAct(steps: readonly Candidate[], { experiment }: Links
   };
   const marked = {
     ...step,
-    text: `${step.text}; this is the last fault that the failure needs`,
-    caption: 'last needed fault',
+    text: `${step.text}; this fault triggers the failure`,
+    caption: 'trigger',
     isNeeded: true as const,
     weight: weights.named + 1,
   };

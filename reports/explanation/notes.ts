@@ -106,12 +106,12 @@ function listAdvice(scene: Scene, links: Links): string[] {
 
 /** If the only violation has no link, other notes say so. */
 function describeCauses({ evidence, skipsEarliest, experiment }: Links): string[] {
-  const first = skipsEarliest ? 'The replayed' : 'The first';
-  const subjects = evidence.length === 1 ? ['The'] : [first, "The headline's"];
+  const first = skipsEarliest ? 'The replayed' : 'An earlier';
+  const subjects = evidence.length === 1 ? ['The'] : [first, 'The reported'];
   return evidence.flatMap(({ link, saved }, at) => {
     // The lead has the experiment on the first one.
     if (at > 0 && saved?.experiment !== undefined)
-      return `For the headline's violation, ${summarizeExperiment(saved.experiment)}.`;
+      return `For the reported violation, ${summarizeExperiment(saved.experiment)}.`;
     // That a fault concerned the node says less than the experiment, and would seem to contradict it.
     if (experiment !== undefined && !isStorageLink(link)) return [];
     if (!isLinked(link) && evidence.length === 1) return [];

@@ -65,8 +65,10 @@ export function formatFinding(
   const format = (label: string, lines: readonly string[]) =>
     lines.slice(0, maxRows).map((line) => `${label.padEnd(10)} ${shorten(line, width)}`);
   return [
-    ...format('nearest', [
-      order.length === 0 ? 'the prepared state' : `the serial run of ${order.join(', then ')}`,
+    ...format('expected', [
+      order.length === 0
+        ? 'the prepared state'
+        : `the outcome of ${order.join(', then ')}, which is the nearest serial order`,
     ]),
     ...format('  in both', maxRows === Infinity ? common : []),
     ...format('- missing', missing),

@@ -24,6 +24,8 @@ export function tabulateSteps(steps: readonly Step[]): Table<Step> {
   return { columns, rows: steps.filter(isShown) };
 }
 
+export const conflictMark = '⇄';
+
 /** Fits a failure on one screen, with a lane for each concurrent request. */
 export function tabulateFailure(steps: readonly Step[], maxRows = defaultMaxRows): Table<Row> {
   const pair = findConflictingPair(steps.filter(({ request }) => request !== undefined));
@@ -32,7 +34,7 @@ export function tabulateFailure(steps: readonly Step[], maxRows = defaultMaxRows
   const limit = Math.min(width.statement, Math.floor(width.lanes / lanes.length));
   const describe = (step: Step): Cell =>
     pair.includes(step)
-      ? { text: `⇄ ${formatStatement(step, limit - 2)}`, tone: 'bad' }
+      ? { text: `${conflictMark} ${formatStatement(step, limit - 2)}`, tone: 'bad' }
       : { text: formatStatement(step, limit) };
   const createColumn = (request?: number): Column<Row> => ({
     title: request === undefined ? 'statement' : `request ${request}`,

@@ -43,7 +43,7 @@ export function listSizeEvidence(
   return valueSizes.map((size) =>
     returned.has(size)
       ? createExercised('size', nameSize(size))
-      : createUntried(nameSize(size), 'no read returned one', 'size'),
+      : createUntried(nameSize(size), 'none was written and then read back', 'size'),
   );
 }
 

@@ -1,4 +1,4 @@
-// cspell:ignore fsecret fetc fpasswd بالعالم
+// cspell:ignore fsecret fetc fpasswd بالعالم Bücher
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';

@@ -11,8 +11,8 @@ n1 exited with code 1
 ✗  5. 4.0000 s  n1 exited with code 1. Its log:
                 | too many clients
 
-The first violation occurred after a node was restarted (kill fault).
-The headline's violation occurred after one or more faults.
+An earlier violation occurred after a node was restarted (kill fault).
+The reported violation occurred after one or more faults.
 If the system exits like this by design, declare it with `expectedExits` in the system file, or with
 --expected-exit.
 

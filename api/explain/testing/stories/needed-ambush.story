@@ -1,13 +1,13 @@
 not linearizable: key 7: stale read on n2: read → 54 began at 2.0010 s, but write 55 on n1 had been acknowledged 997 ms before
 
-The last fault that the failure needs came at 0.300 s, while n1 was the leader: n1 cut off (after n1
+The fault that triggers the failure came at 0.300 s, while n1 was the leader: n1 cut off (after n1
 sent under 64 bytes), by the ambush:isolate fault.
 dtest has repeated the seed with fewer faults, in 5 runs: the seed fails if the faults end after
 this one, and shows only another bug (an outage) if they end before it. An earlier fault may have
 done the damage that this one exposes.
 
-   1. 0.3000 s  n1 cut off (after n1 sent under 64 bytes), by the ambush:isolate fault; this is the
-                last fault that the failure needs
+   1. 0.3000 s  n1 cut off (after n1 sent under 64 bytes), by the ambush:isolate fault; this fault
+                triggers the failure
    2. 0.5000 s  client 0: write 54 on n1, ok after 4 ms
    3. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
 ✗  4. 2.0010 s  client 1: read → 54 on n2, ok after 4 ms; cannot be linearized

@@ -1,15 +1,15 @@
 not linearizable: key 7: lost write: read → null on n1 began at 60.0000 s, but write 55 on n1 had been acknowledged 59 s before
 
-For another violation than the headline's (key 8: stale read or lost write on n1: read → null began
-at 2.0100 s, but write 56 on n1 had been acknowledged 906 ms before), the last fault that the
-failure needs came at 1.500 s: power cut on n1, at the beginning of the power:one fault.
+For another violation than the reported one (key 8: stale read or lost write on n1: read → null
+began at 2.0100 s, but write 56 on n1 had been acknowledged 906 ms before), the fault that triggers
+the failure came at 1.500 s: power cut on n1, by the power:one fault.
 dtest has repeated the seed with fewer faults, in 2 runs: the seed fails if the faults end after
 this one, and does not if they end before it. No fault came before it.
 
    1.  1.0000 s  client 0: write 55 on n1, ok after 4 ms; lost
    2.  1.1000 s  client 0: write 56 of key 8 on n1, ok after 4 ms
    3.  1.5000 s  n1 lost power; restarted at 1.700 s; this destroyed bytes that held the value 56;
-                 this is the last fault that the failure needs
+                 this fault triggers the failure
                  - /data/log has 0 bytes instead of 8, and lost this from offset 0 on: 7=55 8=56
                  - no sync of /data/log came between the write of 56 at 1.101 s and the power loss
                  - no sync of /data/log came between the write of 55 at 1.001 s and the power loss
@@ -26,8 +26,8 @@ this one, and does not if they end before it. No fault came before it.
                  write
    8. 61.0000 s  the last read of the key on each node: read → null on n1
 
-The first violation occurred after a power loss dropped unsynced bytes of /data/log.
-The headline's violation occurred after a power loss dropped unsynced bytes of /data/log.
+An earlier violation occurred after a power loss dropped unsynced bytes of /data/log.
+The reported violation occurred after a power loss dropped unsynced bytes of /data/log.
 Evidence: the write was still missing at 61.0040 s, in the last read through every node that served
 one.
 At least 2 keys have a violation, including key 7, key 8.

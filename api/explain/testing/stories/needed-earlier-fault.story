@@ -1,13 +1,12 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-The last fault that the failure needs came at 0.200 s: n1 killed, at the beginning of the kill:one
-fault.
+The fault that triggers the failure came at 0.200 s: n1 killed, by the kill:one fault.
 dtest has repeated the seed with fewer faults, in 3 runs: the seed fails if the faults end after
 this one, and does not if they end before it. No fault came before it.
 In the saved run, which the steps show, the records trace the violation to a later fault, at
 1.500 s.
 
-   1. 0.2000 s  n1 killed; restarted at 0.400 s; this is the last fault that the failure needs
+   1. 0.2000 s  n1 killed; restarted at 0.400 s; this fault triggers the failure
    2. 1.0000 s  client 0: write 55 on n1 (restarted at 0.400 s), ok after 4 ms
    3. 1.5000 s  n1 lost power; restarted at 1.700 s; this destroyed bytes that held the value 55
                 - /data/log-3 has 12 bytes instead of 16, and lost this from offset 12 on: 7=55

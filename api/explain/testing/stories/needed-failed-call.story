@@ -1,7 +1,7 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 4.0000 s, but write 55 on n1 had been acknowledged 3 s before
 
-The last fault that the failure needs came at 3.100 s: on n1, the creation of /data/table-2 met a
-full disk, by the disk:full fault.
+The fault that triggers the failure came at 3.100 s: on n1, the creation of /data/table-2 met a full
+disk, by the disk:full fault.
 dtest has repeated the seed with fewer faults, in 4 runs: the seed fails if the faults end after
 this one, and does not if they end before it. An earlier fault may have done the damage that this
 one exposes.
@@ -15,8 +15,7 @@ On n1 at 3.100 s, the creation of /data/table-2 failed with ENOSPC:
    1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
    2. 2.0000 s  n1 killed; restarted at 2.200 s; it is the node's first restart since 55 was last
                 seen
-   3. 3.1000 s  n1: creation of /data/table-2 failed with ENOSPC; this is the last fault that the
-                failure needs
+   3. 3.1000 s  n1: creation of /data/table-2 failed with ENOSPC; this fault triggers the failure
 ✗  4. 4.0000 s  client 1: read → null on n1 (restarted at 2.200 s), ok after 4 ms;
                 cannot be linearized
 

@@ -16,7 +16,7 @@ n1 exited with code 1
                 | too many clients
 
 The replayed violation occurred after a power loss dropped the unsynced file /data/log.
-The headline's violation occurred after one or more faults.
+The reported violation occurred after one or more faults.
 The value 55 was written to /data/log on n1.
 If the system exits like this by design, declare it with `expectedExits` in the system file, or with
 --expected-exit.

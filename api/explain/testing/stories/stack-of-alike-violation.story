@@ -22,8 +22,8 @@ On n1 at 1.101 s, the write of 4 bytes at 4 to /data/log was not durable when th
                  write
    8. 61.0000 s  the last read of the key on each node: read → null on n1
 
-The first violation occurred after a power loss dropped unsynced bytes of /data/log.
-The headline's violation occurred after a power loss dropped unsynced bytes of /data/log.
+An earlier violation occurred after a power loss dropped unsynced bytes of /data/log.
+The reported violation occurred after a power loss dropped unsynced bytes of /data/log.
 Evidence: the write was still missing at 61.0040 s, in the last read through every node that served
 one.
 At least 2 keys have a violation, including key 7, key 8.

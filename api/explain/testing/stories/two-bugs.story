@@ -18,8 +18,8 @@ not linearizable: key 7: lost write: read → null on n1 began at 7.0000 s, but 
                 write
   10. 8.0000 s  the last read of the key on each node: read → null on n1
 
-The first violation occurred before any fault.
-The headline's violation occurred after a power loss dropped the unsynced file /data/log.
+An earlier violation occurred before any fault.
+The reported violation occurred after a power loss dropped the unsynced file /data/log.
 Evidence: the write was still missing at 8.0040 s, in the last read through every node that served
 one.
 At least 2 keys have a violation, including key 7, key 3.
