@@ -155,7 +155,7 @@ async function reproduceAsInGuide(project: Project, failedJob?: Project): Promis
 
 /** Returns the commands of the guide on reproducing a failure, with fewer repetitions. */
 function readGuideCommands(): string[] {
-  return listCommands('docs/guides/reproduce.md').map((command) =>
+  return listCommands('docs/guides/bugs.md').map((command) =>
     command.replace('--times 5', '--times 1').replace('--budget 5m', '--budget 2'),
   );
 }
