@@ -14,7 +14,7 @@ it.skipIf(whyMachineUnsupported() !== null || !isInstalled('rustc'))(
         { exitCode: 0, output: /^remembered .*another wrong result[^]*commit +dtest-bugs\// },
         {
           exitCode: 0,
-          output: /^✓ VALID +no new bug[^]*known: .*another wrong result[^]*not atomic/,
+          output: /^✓ VALID +no new bug[^]*\nknown +.*another wrong result[^]*not atomic/,
         },
         {
           exitCode: 1,
