@@ -10,7 +10,7 @@ import {
   listWrites,
 } from '../../../core/api/script.ts';
 import type { Controls } from './controls.ts';
-import { type Finding, Narrator, declareIntended, nameFault } from './finding.ts';
+import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './finding.ts';
 import {
   keepEssential,
   keepRelated,
@@ -128,8 +128,9 @@ async function findRecurrence(
         settleMs: shrinkSettleMs,
       })) ?? {};
     const recurring = open.filter((one) => differences.some((other) => isSame(one, other)));
-    // A single value says more than a list that has changed.
-    const wanted = recurring.find(({ before }) => typeof before !== 'object') ?? recurring[0];
+    // A single value says more than a list that has changed, and a field more than a whole answer.
+    const single = recurring.filter(({ before }) => typeof before !== 'object');
+    const wanted = single.find(({ field }) => !isWhole(field)) ?? single[0] ?? recurring[0];
     if (wanted !== undefined) return [{ ...each, last: withReads(each.last, [wanted]) }, wanted];
   }
   return undefined;

@@ -118,7 +118,7 @@ export function nameRule({ operation, field = '' }: Finding): string {
   return `answers differ${place} after ${operation}`;
 }
 
-function isWhole(field: string): boolean {
+export function isWhole(field: string): boolean {
   return field === '' || field === statusField;
 }
 
