@@ -53,7 +53,7 @@ export async function verifyRun({ plan, history }: Run): Promise<string> {
     );
   }
   assertSameEvents(repeated, history.events());
-  return `verified  two runs had the same ${events} events and ${draws} random draws`;
+  return `verified: two runs had the same ${events} events and ${draws} random draws`;
 }
 
 /** Progress reporting and file output must not have changed the history. */

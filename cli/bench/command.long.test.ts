@@ -88,7 +88,7 @@ it('an incorrect store is detected during the benchmark', async () => {
   const args = ['raft:reads=local', '--world', 'local', '--concurrency', '8', '--keys', '5'];
   const { stdout, exitCode } = await start([...args, ...once]);
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 1 });
-  expect(stdout).toContain('invalid: not linearizable');
+  expect(stdout).toMatch(/^✗ INVALID [^]*not linearizable/u);
 });
 
 it('a cluster that does not start is reported, skipped after two rounds, and does not affect others', async () => {

@@ -23,7 +23,7 @@ it('a benchmark takes its world and duration from the configuration, but not its
   const args = ['bench', '--concurrency', '2', '--rounds', '1', '--keys', '10'];
   const { stdout, stderr } = await inProcess(project(`{ ${where}, ${load} }`), args);
   expect(stderr).toBe('');
-  expect(stdout).toContain('saved      kept/bench-null/');
+  expect(stdout).toContain('report     kept/bench-null/');
   expect(stdout).toContain('world      local (nothing else is needed)');
   const again =
     'dtest bench null --nodes 2 --concurrency 2 --keys 10 --time 1s --rounds 1 --world local --seed 7';

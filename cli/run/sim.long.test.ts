@@ -28,7 +28,7 @@ describe('dtest in the sim world', () => {
 
   it('--verify repeats the seed in addition to the saved run', async () => {
     const { stdout, exitCode } = await dtest(`${simulate} -t 5s --verify -q --seed 3`);
-    expect(stdout).toMatch(/^verified {2}two runs had the same \d+ events and \d+ random draws$/m);
+    expect(stdout).toMatch(/verified: two runs had the same \d+ events and \d+ random draws$/m);
     expect(exitCode).toBe(0);
   });
 
@@ -57,7 +57,7 @@ describe('dtest in the sim world', () => {
     const options = { cwd: directory, reject: false };
     const { stdout, stderr, exitCode } = await execa('sh', limited, options);
     expect(stdout).toMatch(/^✗ INVALID {2}not linearizable/u);
-    expect(stdout).toMatch(/report\.html could not be written: EFBIG/u);
+    expect(stdout).toMatch(/report\.html could not be written:\s+EFBIG/u);
     expect(stderr).toContain('no-directory.txt/junit.xml could not be written');
     expect(exitCode).toBe(1);
   });
