@@ -15,8 +15,8 @@ import { findProjectRoot, getCurrentProject, isTracked, listMatchingFiles } from
 import { validateGeography } from '../plan/geography.ts';
 
 // Saved results of every kind, and the batches of a queue, are data. This file is the only
-// place that decides when such data may select code or reach a command line. The manual states the
-// same rule in docs/reference/saved-results.md.
+// place that decides when such data may select code or reach a command line. SECURITY.md states the
+// same rule.
 
 /** Where saved data came from. */
 export interface Origin {
