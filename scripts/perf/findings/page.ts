@@ -45,7 +45,7 @@ the valid runs when the mitigation replaces the last arguments of the command. [
 \`dtest list findings\` lists the same findings.
 
 Every run has a new cluster and a new seed, in the \`local\` world unless the command names another. _Time_ is the median time from the start of the
-cluster to the verdict. A dash means that there are no measurements. [Validation](../concepts/validation.md#database-findings) describes the machine.
+cluster to the verdict. A dash means that there are no measurements. [Measurements](../../scripts/perf/results.md#database-findings) describes the machine.
 
 The counts are for the versions in [Bundled systems](../guides/databases.md#versions).
 
