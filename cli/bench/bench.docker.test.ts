@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, expect, it } from 'vitest';
 import type { Bench } from '../../core/run/bench.ts';
+import { waitForRounds } from '../testing/bench-progress.ts';
 import { bin } from '../testing/installation.ts';
 
 const timeoutMs = 500_000;
@@ -49,13 +50,8 @@ it('measures the cost of a fault in containers, and removes all of them', async 
 it('Ctrl-C removes all containers', async () => {
   const args = ['raft', '--concurrency', '2', '--time', '2s', '--rounds', '20', '--keys', '10'];
   const { process } = await start(args);
-  let seen: readonly string[] = [];
-  await new Promise<void>((resolve) => {
-    process.stderr.on('data', (chunk: Buffer) => {
-      if (chunk.toString().includes('loading')) resolve();
-    });
-  });
-  seen = await containersOf(process.pid);
+  await waitForRounds(directory, 0);
+  const seen = await containersOf(process.pid);
   process.kill('SIGINT');
   await process;
   expect(seen.length).toBeGreaterThan(0);

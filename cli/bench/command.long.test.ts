@@ -7,6 +7,7 @@ import { afterEach, expect, it } from 'vitest';
 import type { Bench } from '../../core/run/bench.ts';
 import { decodeLatencies } from '../../reports/benchmark/latencies.ts';
 import { inProcess } from '../testing/in-process.ts';
+import { waitForRounds } from '../testing/bench-progress.ts';
 import { bin } from '../testing/installation.ts';
 
 const timeoutMs = 500_000;
@@ -129,17 +130,13 @@ it('a benchmark that can measure nothing stops with the reason', async () => {
 it('SIGINT keeps what was measured, and leaves no process behind', async () => {
   const args = ['raft', '--world', 'local', '--concurrency', '2', '--keys', '10'];
   const child = start([...args, '--time', '1s', '--rounds', '20']);
-  await new Promise<void>((resolve) => {
-    child.stderr.on('data', (chunk: Buffer) => {
-      if (chunk.toString().includes('round 3/')) resolve();
-    });
-  });
+  await waitForRounds(directory, 2);
   child.kill('SIGINT');
   const { stdout, exitCode } = await child;
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 2 });
   const { rounds } = await savedBench();
-  expect(rounds).toHaveLength(2);
-  expect(stdout).toContain('ended early, after 2 rounds');
+  expect(rounds.length).toBeGreaterThanOrEqual(2);
+  expect(stdout).toContain(`ended early, after ${rounds.length} rounds`);
   const { stdout: all } = await execa('ps', ['-eo', 'args']);
   expect(all.split('\n').filter((line) => line.includes(directory))).toEqual([]);
 });

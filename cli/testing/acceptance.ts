@@ -64,7 +64,6 @@ export function acceptance(
       const { directory, dtest } = createWorkspace(home, world);
       using terminal = openTerminal();
       const child = dtest(`run -w ${world} ${longCalm}`, terminal.options);
-      await waitUntilRunning(child.stderr);
       await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
       child.kill('SIGINT');
       const { exitCode, stdout } = await child;
@@ -75,7 +74,6 @@ export function acceptance(
     it('a kill -9 leaves nothing behind, and its history can be checked', async ({ expect }) => {
       const { directory, dtest } = createWorkspace(home, world);
       const child = dtest(`run -w ${world} ${longCalm}`);
-      await waitUntilRunning(child.stderr);
       await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
       child.kill('SIGKILL');
       await child;
@@ -93,7 +91,6 @@ export function acceptance(
     it('is unknown, and is saved, if its job is canceled with SIGINT', async () => {
       const { directory, dtest } = createWorkspace(home, world);
       const child = dtest(`run -w ${world} ${longCalm}`);
-      await waitUntilRunning(child.stderr);
       await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
       child.kill('SIGINT');
       const { exitCode, stdout } = await child;
@@ -171,21 +168,9 @@ function createWorkspace(home: string, world: string, env: Record<string, string
 /** Resolves once every kind of operation has succeeded; until then a run is inconclusive. */
 function waitForSuccesses(path: string): Promise<true> {
   return eventually('every kind of operation to succeed', () => {
-    const lines = readFileSync(path, 'utf8').split('\n');
+    const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n') : [];
     return ['read', 'write', 'cas'].every((op) =>
       lines.some((line) => line.includes('"phase":"ok"') && line.includes(`"op":"${op}"`)),
     );
-  });
-}
-
-/** Resolves once the progress output shows that the workload is running. */
-function waitUntilRunning(stderr: NodeJS.ReadableStream): Promise<void> {
-  return new Promise((resolve, reject) => {
-    let text = '';
-    stderr.on('data', (chunk) => {
-      text += String(chunk);
-      if (/running \d/.test(text)) resolve();
-    });
-    stderr.on('end', () => reject(new Error(`expected the run to get going, got: ${text}`)));
   });
 }
