@@ -32,8 +32,7 @@ function createSidebar({ groups }: Part): DefaultTheme.SidebarItem[] {
 
 /** The browser runs this function, so it must not refer to anything outside itself. */
 function weighSection(id: string): number {
-  if (id.includes('/contributing/') || id.includes('/changelog') || id.includes('/upgrading'))
-    return 0.2;
+  if (id.includes('/contributing/') || id.includes('/changelog')) return 0.2;
   return id.includes('/manual/') ? 1 : 0.5;
 }
 
