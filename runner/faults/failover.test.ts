@@ -35,11 +35,14 @@ it('the default faults find a split brain that takes 20 s to develop', async () 
 
 it('an explanation has the forced failover, even if the damage shows only after other faults', async () => {
   const correct = primaryBackup(1000, { keepsData: true });
+  const updatedMs = new Map();
   const results = await runScript({
-    respond: (node, op, scene) =>
-      op.op === 'read' && scene.nowMs > 28_000
-        ? { phase: 'ok', value: null }
-        : correct.respond(node, op, scene),
+    respond(node, op, scene) {
+      if (op.op !== 'read') updatedMs.set(op.key, scene.nowMs);
+      // What was written before the failover disappears much later.
+      const isLost = op.op === 'read' && scene.nowMs > 28_000 && updatedMs.get(op.key) < 3000;
+      return isLost ? { phase: 'ok', value: null } : correct.respond(node, op, scene);
+    },
   });
   const { story = [] } = explain({ history: results.execution.history, results }) ?? {};
   expect(story).toContainEqual(expect.stringContaining('n1 took over'));

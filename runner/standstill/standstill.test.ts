@@ -109,7 +109,7 @@ describe('a node that times out on every request', () => {
     const data = new Map<unknown, Json>();
     const respond: Script['respond'] = (node, op) =>
       node === 'n2' && data.has(0) ? timeout : apply(data, op);
-    const run = await runScript({ respond });
+    const run = await runScript({ respond }, { nemesis: 'none' });
     expect(run.reason).toMatch(
       /^a node stopped serving without a fault: .* n2 answered no request for 1[56] s/,
     );
