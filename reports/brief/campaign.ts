@@ -124,10 +124,10 @@ function listKnownBugs({ bugs }: CampaignSummary): string[] {
 }
 
 function describeWork(summary: CampaignSummary): string {
-  const { operations, virtualMs, elapsedMs } = summary;
+  const { done, operations, virtualMs, elapsedMs } = summary;
   const all = plural(operations.ok + operations.fail + operations.info, 'operation');
   const virtual = virtualMs === 0 ? '' : ` (${formatRoughDuration(virtualMs)} of simulated time)`;
-  return `${describeSubjects(summary)}: ${all} in ${formatRoughDuration(elapsedMs)}${virtual}`;
+  return `${describeSubjects(summary)}: ${plural(done, 'run')} with ${all} in ${formatRoughDuration(elapsedMs)}${virtual}`;
 }
 
 /** Chooses the command that a user most likely wants after a campaign. */
