@@ -16,6 +16,7 @@ import { findEntryPoints } from '../scripts/build/entry-points.js';
 import { isLinux } from '../core/host/platform.ts';
 import type { Results } from '../core/run/run.ts';
 import { isThorough } from '../core/testing/tries.ts';
+import { whyMachineUnsupported } from '../worlds/simulator/native/support.ts';
 import { commands } from './commands.ts';
 import { inkInTitle } from './testing/chart-ink.ts';
 import { copyInstallation, resolveInstalled } from './testing/installation.ts';
@@ -336,6 +337,46 @@ describe('every command and entry point of the tarball', () => {
     expect(exitCode, stderr).toBe(0);
   });
 
+  it.runIf(whyMachineUnsupported() === null)('the simulator runs functions and TLS', async () => {
+    const directory = join(cwd, 'secure');
+    mkdirSync(directory);
+    const subject = '-subj /CN=store.test -addext subjectAltName=DNS:store.test';
+    const key = '-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem';
+    await execa('openssl', `req -x509 ${subject} ${key} -out cert.pem`.split(' '), {
+      cwd: directory,
+    });
+    writeFileSync(
+      join(directory, 'server.mjs'),
+      `import { readFileSync } from 'node:fs';
+      import { createServer } from 'node:https';
+      const values = new Map();
+      createServer({ cert: readFileSync('cert.pem'), key: readFileSync('key.pem') }, (request, response) => {
+        const [, key, value] = request.url.split('/');
+        if (value !== undefined) values.set(key, value);
+        response.end(values.get(key) ?? 'null');
+      }).listen(process.env.PORT);`,
+    );
+    writeFileSync(
+      join(directory, 'secure.system.mjs'),
+      `import { defineSystem, http } from 'dtest';
+      export default defineSystem({
+        name: 'secure',
+        nodes: 1,
+        command: 'node server.mjs',
+        env: ({ port }) => ({ PORT: port }),
+        inMemory: true,
+        setup: () => undefined,
+        tls: { ca: 'cert.pem', serverName: 'store.test' },
+        client: http({ read: 'GET /{key}', write: 'PUT /{key}/{value}' }),
+      });`,
+    );
+    await user.owns(directory);
+    // The certificate is valid from now on.
+    const date = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
+    const flags = `-w sim -t 1s --rate 30 --keys 2 --nemesis none --seed 1 --date ${date}`;
+    expect(await dtest(`run rw secure/secure.system.mjs ${flags}`)).toMatch(/^✓ VALID/);
+  });
+
   it('the tests above have run every command and loaded every entry point', () => {
     expect([...commandsRun].sort()).toEqual(Object.keys(commands).sort());
     const loaded = readFileSync(loadLog, 'utf8');
@@ -343,12 +384,16 @@ describe('every command and entry point of the tarball', () => {
       (path) => !loaded.includes(`/dist/${path.replace(/\.ts$/, '.js')}\n`),
     );
     // The first runs after a kill -9, as in testing/acceptance.ts. The second is bundled into simulated
-    // nodes. Browsers run the others, which the tests above have found in pages.
+    // nodes. Browsers run the next two, which the tests above have found in pages. Simulated
+    // processes cannot write to the log.
     expect(notLoaded).toEqual([
       'api/worlds/clean-main.ts',
       'bundled/async-node/simulated/realm/main.ts',
       'cli/serve/server/pages/scripts/main.ts',
       'reports/page/scripts/main.ts',
+      'systems/custom/simulated/process/functions-main.ts',
+      'systems/custom/simulated/process/library.ts',
+      'systems/custom/simulated/process/tls-main.ts',
       ...(isLinux() ? [] : ['worlds/simulator/native/build-main.ts']),
     ]);
   });
