@@ -103,11 +103,11 @@ export default class Replay extends TestCommand {
     const saved = locateResult(validated.store, address.run, ['run']);
     const suffix = isRun ? `#${address.bugNumber}` : '';
     const target = saved === undefined ? args.run : `${formatPath(saved.path)}${suffix}`;
-    const command = this.typed(args.run, target);
     const replayed = await withProgress(
       { quiet: quiet || this.jsonEnabled(), describe: describeRun },
       (progress) => replay({ ...options, run: path, ...progress }),
     );
-    return createReplayOutcome(replayed, { command, verbose });
+    // Only now are the system's secrets known, which the command line must not show.
+    return createReplayOutcome(replayed, { command: this.typed(args.run, target), verbose });
   }
 }
