@@ -31,9 +31,9 @@ describe('the terminal summary', () => {
 
   it('numbers the steps, and marks the operation that cannot be linearized', () => {
     const text = formatSummary(invalidRun({ ops: 10 }));
-    expect(text).toMatch(/^ +\d+\. 4\.0070 s {2}client 0: write 5 on n1, ok after 895 ms/mu);
+    expect(text).toMatch(/^ +\d+\. 4\.0070 s {2}process 0: write 5 on n1, ok after 895 ms/mu);
     expect(text).toMatch(
-      /^✗ +\d+\. 4\.9200 s {2}client 12: read → 2 on n3 .*;\s+cannot be linearized/mu,
+      /^✗ +\d+\. 4\.9200 s {2}process 12: read → 2 on n3 .*;\s+cannot be linearized/mu,
     );
   });
 

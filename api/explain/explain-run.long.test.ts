@@ -86,7 +86,7 @@ describe('the explanation of a simulated run', () => {
       /reported as failed/u,
     );
     expect(text).toMatch(
-      /client \d+: add (\d+) on n\d .*reported as failed.*key \d+, element \1 = stored.*must report it as indeterminate/u,
+      /process \d+: add (\d+) on n\d .*reported as failed.*key \d+, element \1 = stored.*must report it as indeterminate/u,
     );
   });
 

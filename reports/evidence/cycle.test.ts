@@ -30,10 +30,10 @@ describe('a cycle of transactions', () => {
     const steps = explain(cycleRun([writeSkew]))?.steps.filter(({ kind }) => kind === 'operation');
     expect(steps?.map(({ text }) => text)).toEqual([
       expect.stringMatching(
-        /^client 3: T1 \(read x \[1, 2\], append y 7\) on n2.*must precede T2 \(rw\): T1 read x as \[1, 2\], to which T2 appended 3$/u,
+        /^process 3: T1 \(read x \[1, 2\], append y 7\) on n2.*must precede T2 \(rw\): T1 read x as \[1, 2\], to which T2 appended 3$/u,
       ),
       expect.stringMatching(
-        /^client 8: T2 .*indeterminate.*must precede T1 \(rw\): T2 read y as \[6\], to which T1 appended 7$/u,
+        /^process 8: T2 .*indeterminate.*must precede T1 \(rw\): T2 read y as \[6\], to which T1 appended 7$/u,
       ),
     ]);
   });

@@ -173,7 +173,7 @@ function explainNumbers({ plan, members }: Scene, steps: readonly ExplainedStep[
     ...(hasEarlyStep ? ['A negative time is before the workload began.'] : []),
     ...(hasHighProcess
       ? [
-          `Each of the ${plural(concurrency, 'client')} gets a new number after an indeterminate operation.`,
+          `Each of the ${plural(concurrency, 'client')} gets a new process number after an indeterminate operation.`,
         ]
       : []),
   ];

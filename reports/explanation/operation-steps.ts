@@ -70,8 +70,6 @@ export function describeOperation(
   }[complete?.phase ?? 'invoke'];
   // The outcome is stated separately. A saved label may have either form.
   const action = label.replace(/(?: \(failed\)|, which failed)$/u, '');
-  // Beside a cluster, a reader would take a process for a node. A history file has only that word.
-  const actor = scene.plan === undefined ? 'process' : 'client';
   const isRedirected = invoke.node !== undefined && node !== invoke.node;
   return {
     kind: 'operation',
@@ -89,7 +87,7 @@ export function describeOperation(
       .join(', '),
     ...(raw && { raw }),
     text: [
-      invoke.process < 0 ? 'initial value: ' : `${actor} ${invoke.process}: `,
+      invoke.process < 0 ? 'initial value: ' : `process ${invoke.process}: `,
       shorten(action, 300),
       isOtherKey ? ` of key ${JSON.stringify(invoke.key)}` : '',
       isRedirected ? ` on ${invoke.node}, answered by` : node === undefined ? '' : ' on',

@@ -44,7 +44,7 @@ export function renderExplanationSection(
   const { steps, notes } = explanation;
   const others = renderOtherViolations(run, violation.summary);
   if (steps.length + notes.length === 0 && others === null) return null;
-  const items = listItems(explanation, run.plan === undefined ? 'process' : 'client');
+  const items = listItems(explanation);
   const isTimed = !steps.some(({ when }) => when.startsWith('event'));
   return markup`<section id="explanation"><h2>What happened</h2>
 ${items.length > 1 && renderLaneChart(items, isTimed)}
@@ -77,7 +77,7 @@ ${quoted.length > 0 && quotation}</li>`;
 const maxLanesPerStep = 3;
 
 /** Puts operations in the lanes of their clients, and everything else in those of the nodes. */
-function listItems({ steps, leaders }: Explanation, actor: string): LaneItem[] {
+function listItems({ steps, leaders }: Explanation): LaneItem[] {
   // An observation without a node sums up the run, and has no place in a lane.
   const dated = steps.filter(
     ({ when, kind, nodes }) => when !== '' && (kind !== 'observation' || nodes.length > 0),
@@ -87,7 +87,7 @@ function listItems({ steps, leaders }: Explanation, actor: string): LaneItem[] {
     const { who, nodes, timeNs, endNs = timeNs, isBlamed, label, text } = step;
     const kind = step.isNeeded ? 'fault' : step.kind;
     const styles = { operation: 'operation', fault: 'fault', role: 'leader' } as const;
-    const own = kind === 'fault' ? nodes : [who.replace(/^client/u, actor)];
+    const own = kind === 'fault' ? nodes : [who.replace(/^client/u, 'process')];
     const lanes = own.length === 0 || own.length > maxLanesPerStep ? ['cluster'] : own;
     return lanes.map((lane) => ({
       lane,
@@ -115,7 +115,7 @@ function listItems({ steps, leaders }: Explanation, actor: string): LaneItem[] {
       caption: '',
       description: `${node} is ${role}`,
     }));
-  const isClient = ({ lane }: LaneItem): number => Number(lane.startsWith(`${actor} `));
+  const isClient = ({ lane }: LaneItem): number => Number(lane.startsWith('process '));
   return [...numbered, ...leading].sort(
     (one, other) =>
       isClient(other) - isClient(one) ||

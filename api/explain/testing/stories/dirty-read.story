@@ -1,10 +1,10 @@
 not linearizable: key 7: dirty read on n1: read → 55 ended at 2.0040 s, but that value comes only from write 55 on n1, which was reported as failed at 1.0040 s
 
-   1. 1.0000 s  client 0: write 55 on n1 (target of the disk fault), reported as failed after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1 (target of the disk fault), reported as failed after 4 ms
                 ("no space")
    2. 1.0010 s  n1: write to /data/log failed with ENOSPC; the node served an operation of the
                 violation
-✗  3. 2.0000 s  client 1: read → 55 on n1, ok after 4 ms; cannot be linearized
+✗  3. 2.0000 s  process 1: read → 55 on n1, ok after 4 ms; cannot be linearized
 
 The violation occurred after the write to /data/log failed with ENOSPC.
 The client reported the write as failed. If its error does not guarantee that the write had no

@@ -1,12 +1,12 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-   1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    2. 1.5000 s  n1: write to /data/snap failed with ENOSPC
    3. 1.5100 s  n1 itself resized /data/log from 4 to 0 bytes; after this, dtest finds 55 in none of
                 its files (it cannot search encoded data)
    4. 2.0000 s  n1 killed; restarted at 2.200 s; it is the node's first restart since 55 was last
                 seen
-✗  5. 3.0000 s  client 1: read → null on n1 (restarted at 2.200 s), ok after 4 ms;
+✗  5. 3.0000 s  process 1: read → null on n1 (restarted at 2.200 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after the write to /data/snap failed with ENOSPC.

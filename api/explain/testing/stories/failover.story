@@ -1,8 +1,8 @@
 not linearizable: key 7: stale read or lost write on n2: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-   1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    2. 1.0100 s  kill fault: n1 killed; restarted at 5.000 s
-✗  3. 3.0000 s  client 1: read → null on n2, ok after 4 ms; cannot be linearized
+✗  3. 3.0000 s  process 1: read → null on n2, ok after 4 ms; cannot be linearized
 
 The violation occurred after another node took over (kill fault).
 

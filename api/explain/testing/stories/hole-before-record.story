@@ -1,6 +1,6 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-   1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    2. 2.5000 s  n1 lost power; restarted at 2.700 s; it is the node's first restart since 55 was
                 last seen
                 - /data/log has 4100 bytes, and lost this from offset 4090 on (zeros are in its
@@ -9,7 +9,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                   /data/log
    3. 2.7100 s  n1 (restarted at 2.700 s) itself resized /data/log from 4100 to 4090 bytes; after
                 this, dtest finds 55 in none of its files (it cannot search encoded data)
-✗  4. 3.0000 s  client 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
+✗  4. 3.0000 s  process 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after a power loss left zeros in place of unsynced bytes of /data/log.

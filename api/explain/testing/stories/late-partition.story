@@ -1,11 +1,11 @@
 not linearizable: key 7: stale read on n2: read → 54 began at 4.0000 s, but write 55 on n1 had been acknowledged 3 s before
 
-   1. 0.5000 s  client 0: write 54 on n1, ok after 4 ms
-   2. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   1. 0.5000 s  process 0: write 54 on n1, ok after 4 ms
+   2. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    3. 3.0000 s  partition fault: n2 cut off; healed at 5.000 s
-✗  4. 4.0000 s  client 1: read → 54 on n2 (target of the partition fault), ok after 4 ms;
+✗  4. 4.0000 s  process 1: read → 54 on n2 (target of the partition fault), ok after 4 ms;
                 cannot be linearized
-   5. 6.0000 s  client 1: read → 55 on n2, ok after 4 ms; sees the write
+   5. 6.0000 s  process 1: read → 55 on n2, ok after 4 ms; sees the write
 
 Evidence: read → 55 on n2 saw that write at 6.0040 s.
 

@@ -8,10 +8,10 @@ done the damage that this one exposes.
 
    1. 0.3000 s  n1 cut off (after n1 sent under 64 bytes), by the ambush:isolate fault; this fault
                 triggers the failure
-   2. 0.5000 s  client 0: write 54 on n1, ok after 4 ms
-   3. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
-✗  4. 2.0010 s  client 1: read → 54 on n2, ok after 4 ms; cannot be linearized
-   5. 3.0000 s  client 1: read → 55 on n2, ok after 4 ms; sees the write
+   2. 0.5000 s  process 0: write 54 on n1, ok after 4 ms
+   3. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
+✗  4. 2.0010 s  process 1: read → 54 on n2, ok after 4 ms; cannot be linearized
+   5. 3.0000 s  process 1: read → 55 on n2, ok after 4 ms; sees the write
 
 Evidence: read → 55 on n2 saw that write at 3.0040 s.
 The steps leave out 1 other fault, for which dtest found no connection to the violation.

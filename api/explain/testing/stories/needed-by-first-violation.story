@@ -5,10 +5,10 @@ began at 2.0000 s, but write 55 on n1 had been acknowledged 996 ms before), the 
 without any fault, after the final check has restarted its nodes.
 dtest has repeated the seed with fewer faults, in 2 runs.
 
-   1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    2. 1.5000 s  n1 killed; restarted at 1.700 s; it is the node's first restart since 55 was last
                 seen
-✗  3. 2.0000 s  client 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms;
+✗  3. 2.0000 s  process 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms;
                 cannot be linearized
    4. 2.0040 s  the first thing that is known to be wrong: not linearizable: key 7: stale read or
                 lost write on n1: read → null began at 2.0000 s, but write 55 on n1 had been

@@ -7,14 +7,14 @@ In the saved run, which the steps show, the records trace the violation to a lat
 1.500 s.
 
    1. 0.2000 s  n1 killed; restarted at 0.400 s; this fault triggers the failure
-   2. 1.0000 s  client 0: write 55 on n1 (restarted at 0.400 s), ok after 4 ms
+   2. 1.0000 s  process 0: write 55 on n1 (restarted at 0.400 s), ok after 4 ms
    3. 1.5000 s  n1 lost power; restarted at 1.700 s; this destroyed bytes that held the value 55
                 - /data/log-3 has 12 bytes instead of 16, and lost this from offset 12 on: 7=55
                 - no sync of /data/log-3 came between the write of 55 at 1.001 s and the power loss
                 - the last calls of n1 on the damaged files: (a new process starts); wrote to
                   /data/log-3
    4. 2.5000 s  n1 lost power; restarted at 2.700 s; it is the last restart before the violation
-✗  5. 3.0000 s  client 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
+✗  5. 3.0000 s  process 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
                 cannot be linearized
 
 The steps are those of the saved run. The run that has no later fault shows the failure differently:

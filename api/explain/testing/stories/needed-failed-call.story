@@ -12,11 +12,11 @@ On n1 at 3.100 s, the creation of /data/table-2 failed with ENOSPC:
     …
     main.compact (store.go:40)
 
-   1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    2. 2.0000 s  n1 killed; restarted at 2.200 s; it is the node's first restart since 55 was last
                 seen
    3. 3.1000 s  n1: creation of /data/table-2 failed with ENOSPC; this fault triggers the failure
-✗  4. 4.0000 s  client 1: read → null on n1 (restarted at 2.200 s), ok after 4 ms;
+✗  4. 4.0000 s  process 1: read → null on n1 (restarted at 2.200 s), ok after 4 ms;
                 cannot be linearized
 
 cause  stale read or lost write, after a node was restarted (kill fault)

@@ -3,10 +3,10 @@ not linearizable: key 7: stale read on n2: read → 54 began at 2.0010 s, but wr
 The seed also fails without any fault.
 dtest has repeated the seed with fewer faults, in 2 runs.
 
-   1. 0.5000 s  client 0: write 54 on n1, ok after 4 ms
-   2. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
-✗  3. 2.0010 s  client 1: read → 54 on n2, ok after 4 ms; cannot be linearized
-   4. 3.0000 s  client 1: read → 55 on n2, ok after 4 ms; sees the write
+   1. 0.5000 s  process 0: write 54 on n1, ok after 4 ms
+   2. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
+✗  3. 2.0010 s  process 1: read → 54 on n2, ok after 4 ms; cannot be linearized
+   4. 3.0000 s  process 1: read → 55 on n2, ok after 4 ms; sees the write
 
 The steps are those of the saved run. The run without faults shows the failure differently: key 3:
 stale read on n3.

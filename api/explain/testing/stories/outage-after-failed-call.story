@@ -2,7 +2,7 @@ no write succeeded in the 30 s after all faults were healed
 
    1. 1.0000 s  n1: write to /data/log failed with ENOSPC; it came during the faults with which the
                 outage began
-   2. 2.0000 s  client 0: write 55 of key 7 on n1, reported as failed after 4 ms ("read-only"); it
+   2. 2.0000 s  process 0: write 55 of key 7 on n1, reported as failed after 4 ms ("read-only"); it
                 is the last write, and in the whole run 1 of 2 succeeded, the last at 0.504 s
 
 The violation occurred after the write to /data/log failed with ENOSPC.

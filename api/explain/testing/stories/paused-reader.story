@@ -1,10 +1,10 @@
 not linearizable: key 7: stale read on n2: read → 54 began at 2.0010 s, but write 55 on n1 had been acknowledged 997 ms before
 
-   1. 0.5000 s  client 0: write 54 on n1, ok after 4 ms
+   1. 0.5000 s  process 0: write 54 on n1, ok after 4 ms
    2. 0.9000 s  pause fault: n2 paused; healed at 2.000 s
-   3. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
-✗  4. 2.0010 s  client 1: read → 54 on n2, ok after 4 ms; cannot be linearized
-   5. 3.0000 s  client 1: read → 55 on n2, ok after 4 ms; sees the write
+   3. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
+✗  4. 2.0010 s  process 1: read → 54 on n2, ok after 4 ms; cannot be linearized
+   5. 3.0000 s  process 1: read → 55 on n2, ok after 4 ms; sees the write
 
 The violation occurred at a node that was paused (pause fault).
 Evidence: read → 55 on n2 saw that write at 3.0040 s.

@@ -1,6 +1,6 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-   1. 1.0000 s  client 0: write 55 on n1 (restarted at 0.400 s), ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1 (restarted at 0.400 s), ok after 4 ms
    2. 1.5000 s  n1 lost power; restarted at 1.700 s; this destroyed bytes that held the value 55
                 - /data/log has 0 bytes instead of 4, and lost this from offset 0 on: 7=55
                 - no sync of /data/log came between the write of 55 at 1.001 s and the power loss
@@ -10,7 +10,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                   /data/log.new; opened /data/log.new for writing, O_DSYNC; renamed /data/log.new to
                   /data/log; (a new process starts); opened /data/log for writing, O_APPEND; wrote
                   to /data/log
-✗  3. 3.0000 s  client 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms;
+✗  3. 3.0000 s  process 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after a power loss dropped unsynced bytes of /data/log.

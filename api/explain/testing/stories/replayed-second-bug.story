@@ -1,16 +1,16 @@
 n1 exited with code 1
 
-   1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms; lost
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms; lost
    2. 1.5000 s  n1 lost power; restarted at 1.700 s; this destroyed bytes that held the value 55
                 - /data/log is gone; it had 4 bytes: 7=55
                 - no sync of /data/log came between the write of 55 at 1.001 s and the power loss
                 - the last calls of n1 on the damaged files: (a new process starts); wrote to
                   /data/log
-✗  3. 7.0000 s  client 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms;
+✗  3. 7.0000 s  process 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms;
                 cannot be linearized
    4. 7.0040 s  the replayed bug shows: not linearizable: key 7: lost write: read → null on n1 began
                 at 7.0000 s, but write 55 on n1 had been acknowledged 6 s before
-   5. 8.0000 s  client 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms; also misses the
+   5. 8.0000 s  process 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms; also misses the
                 write
 ✗  6. 9.0000 s  n1 exited with code 1. Its log:
                 | too many clients

@@ -2,10 +2,10 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
 
    1. 0.5000 s  n1: write to /data/log was cut short by a full disk; the write of 55 comes later, at
                 1.000 s, and goes to the same file
-   2. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   2. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    3. 2.0000 s  n1 killed; restarted at 2.200 s; it is the node's first restart since 55 was last
                 seen
-✗  4. 3.0000 s  client 1: read → null on n1 (restarted at 2.200 s), ok after 4 ms;
+✗  4. 3.0000 s  process 1: read → null on n1 (restarted at 2.200 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after the write to /data/log was cut short by a full disk.

@@ -1,11 +1,11 @@
 not linearizable: key 7: stale read on n1: read → 54 began at 1.1000 s, but write 55 on n1 had been acknowledged 96 ms before
 
    1. 0.1000 s  n1 killed; restarted at 0.200 s; it is the last restart before the violation
-   2. 0.9000 s  client 0: write 54 on n1 (restarted at 0.200 s), ok after 4 ms
-   3. 1.0000 s  client 0: write 55 on n1 (restarted at 0.200 s), ok after 4 ms
-✗  4. 1.1000 s  client 1: read → 54 on n1 (restarted at 0.200 s), ok after 4 ms;
+   2. 0.9000 s  process 0: write 54 on n1 (restarted at 0.200 s), ok after 4 ms
+   3. 1.0000 s  process 0: write 55 on n1 (restarted at 0.200 s), ok after 4 ms
+✗  4. 1.1000 s  process 1: read → 54 on n1 (restarted at 0.200 s), ok after 4 ms;
                 cannot be linearized
-   5. 1.2000 s  client 1: read → 55 on n1 (restarted at 0.200 s), ok after 4 ms; sees the write
+   5. 1.2000 s  process 1: read → 55 on n1 (restarted at 0.200 s), ok after 4 ms; sees the write
 
 Evidence: read → 55 on n1 saw that write at 1.2040 s.
 The value 55 was written to /data/log on n1.

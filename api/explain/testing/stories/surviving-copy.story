@@ -1,12 +1,12 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-   1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    2. 2.5000 s  n1 lost power; restarted at 2.700 s; this destroyed bytes that held the value 55
                 - /data/next is gone; it had 4 bytes: 7=55
                 - no sync of /data/next came between the write of 55 at 2.000 s and the power loss
                 - the last calls of n1 on the damaged files: (a new process starts); wrote to
                   /data/next
-✗  3. 3.0000 s  client 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
+✗  3. 3.0000 s  process 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after a node was restarted (power fault).

@@ -1,12 +1,12 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-   1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    2. 2.5000 s  n1 lost power; restarted at 2.700 s; it is the node's first restart since 55 was
                 last seen
                 - /data/log has 5 bytes instead of 9, and lost this from offset 5 on: 8=56
                 - the last calls of n1 on the damaged files: (a new process starts); wrote to
                   /data/log
-✗  3. 3.0000 s  client 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
+✗  3. 3.0000 s  process 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after a power loss dropped unsynced bytes of /data/log.

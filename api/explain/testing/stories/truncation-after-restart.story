@@ -1,6 +1,6 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-   1. 1.0000 s  client 0: write 55 on n1 (target of the disk fault), ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1 (target of the disk fault), ok after 4 ms
    2. 1.0005 s  n1: write to /data/log was cut short by a full disk; the write of 55, which goes to
                 the same file, is in progress
    3. 2.0000 s  n1 killed; restarted at 2.200 s; it is the node's first restart since 55 was last
@@ -8,7 +8,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
    4. 2.2010 s  n1 killed; restarted at 2.500 s; it is the last restart before the violation
    5. 2.5100 s  n1 (restarted at 2.500 s) itself resized /data/log from 6 to 0 bytes; after this,
                 dtest finds 55 in none of its files (it cannot search encoded data)
-✗  6. 3.0000 s  client 1: read → null on n1 (restarted at 2.500 s), ok after 4 ms;
+✗  6. 3.0000 s  process 1: read → null on n1 (restarted at 2.500 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after the write to /data/log was cut short by a full disk.

@@ -1,11 +1,11 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-   1. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
    2. 1.5004 s  n1 itself resized /data/state from 4 to 0 bytes; after this, dtest finds 55 in none
                 of its files (it cannot search encoded data)
    3. 1.5004 s  n1 killed (right after it resized /data/state); restarted at 1.5004 s; it is the
                 node's first restart since 55 was last seen
-✗  4. 3.0000 s  client 1: read → null on n1 (restarted at 1.5004 s), ok after 4 ms;
+✗  4. 3.0000 s  process 1: read → null on n1 (restarted at 1.5004 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after a node was restarted (ambush fault).

@@ -6,11 +6,11 @@ dtest has repeated the seed with fewer faults, in 5 runs, but has not found out 
 is needed; dtest shrink does that.
 
    1. 0.2000 s  ambush fault: a node is cut off
-   2. 0.5000 s  client 0: write 54 on n1, ok after 4 ms
+   2. 0.5000 s  process 0: write 54 on n1, ok after 4 ms
    3. 0.9000 s  pause fault: n2 paused; healed at 2.000 s
-   4. 1.0000 s  client 0: write 55 on n1, ok after 4 ms
-✗  5. 2.0010 s  client 1: read → 54 on n2, ok after 4 ms; cannot be linearized
-   6. 3.0000 s  client 1: read → 55 on n2, ok after 4 ms; sees the write
+   4. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
+✗  5. 2.0010 s  process 1: read → 54 on n2, ok after 4 ms; cannot be linearized
+   6. 3.0000 s  process 1: read → 55 on n2, ok after 4 ms; sees the write
 
 The violation occurred at a node that was paused (pause fault).
 Evidence: read → 55 on n2 saw that write at 3.0040 s.

@@ -1,13 +1,13 @@
 not linearizable: key 7: n1 returned a value that was never written: read → 10 ended at 1.0050 s, but no write of 10 had begun
 
-   1. 0.2800 s  client 0: write 10 of key 3 on n1, ok after 4 ms; the wrong result has 10, which was
-                written to key 3 and to no other
+   1. 0.2800 s  process 0: write 10 of key 3 on n1, ok after 4 ms; the wrong result has 10, which
+                was written to key 3 and to no other
                 > write 3
                 < 200 ok
-   2. 0.5000 s  client 0: write 55 on n1, ok after 4 ms
+   2. 0.5000 s  process 0: write 55 on n1, ok after 4 ms
                 > write 7
                 < 200 ok
-✗  3. 1.0010 s  client 1: read → 10 on n1, ok after 4 ms; cannot be linearized
+✗  3. 1.0010 s  process 1: read → 10 on n1, ok after 4 ms; cannot be linearized
                 > read 7
                 < 200 10
    4.           an excerpt from the log of n1, whose lines have no time:
