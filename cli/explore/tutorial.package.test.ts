@@ -16,7 +16,7 @@ it('the tutorial finds, pins and fixes a double charge in an Express service', (
     },
     {
       exitCode: 0,
-      output: /^✓ VALID +\d+ cases passed, covering 1 commit, 1 request, 3 conflicts/,
+      output: /^✓ VALID +payments: \d+ cases passed, covering 1 commit, 1 request, 3 conflicts/,
     },
-    { exitCode: 0, output: /^✓ VALID +10 cases passed/ },
+    { exitCode: 0, output: /^✓ VALID +amount: 10 cases passed/ },
   ]));

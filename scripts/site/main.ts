@@ -26,7 +26,7 @@ const examples: readonly Example[] = [
     name: 'failure',
     command: 'campaign ./kv.system.ts --workloads rw --fail-fast',
     exitCode: 1,
-    findReport: /^ +replay +dtest replay (.+)$/m,
+    findReport: /^next +dtest replay (\S+)/m,
   },
   {
     name: 'benchmark',
