@@ -61,7 +61,7 @@ async function examine(
   const crash = steps.find((step) => step.kind === 'crash');
   const hasFault = steps.some(({ kind, id }) => kind === 'compare' && faults.has(id));
   const ofCrash = crash && (await examineCrash(transcript, crash, controls));
-  // After a crash, nobody knows whether a twin should have its request.
+  // A crash may or may not have applied its request, so no twin can be built for that run.
   const hasTwin = hasFault && crash === undefined && problem === undefined;
   const ofTwin = hasTwin ? await examineTwin(transcript, controls) : undefined;
   const [later] = [ofCrash, ofTwin].filter((each) => typeof each === 'object');
