@@ -7,7 +7,7 @@ import { checkers, sectionOf } from './index.ts';
 
 const root = join(import.meta.dirname, '..');
 const docs = join(root, 'docs');
-const verdicts = join(docs, 'appendix', 'verdicts.md');
+const verdicts = join(docs, 'reference', 'violations.md');
 const directory = mkdtempSync(join(tmpdir(), 'dtest-pages-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
@@ -36,7 +36,7 @@ async function outputOf(history: string, command: string): Promise<string> {
   return `${text.trimEnd()}\n`;
 }
 
-describe('docs/appendix/verdicts.md', () => {
+describe('docs/reference/violations.md', () => {
   it.each(examples)('has a headline of at most 30 words for $checker', ({ output }) => {
     // Counts, and the levels that still hold, follow the sentence.
     const [, sentence = ''] = /^\w+ \S+: (.*?)(?: \([^()]+: \d+\).*)?$/mu.exec(output) ?? [];

@@ -407,7 +407,7 @@ describe.runIf(isThorough)('in Jest', () => {
   it('the example of the manual passes', async () => {
     const directory = await createProject('jest');
     await install(directory, 'jest@30.5.2');
-    const page = readFileSync(join(root, 'docs/guides/extending.md'), 'utf8');
+    const page = readFileSync(join(root, 'docs/extending.md'), 'utf8');
     const [, test = '', command = ''] =
       /## Jest[^]*?```js\n([^]*?)```[^]*?^\$ (.*)/m.exec(page) ?? [];
     writeFileSync(join(directory, 'raft.test.js'), test);

@@ -1,4 +1,4 @@
-// Follows docs/tutorials/test-a-service.md: the commands and edits are read from the page.
+// Follows docs/test-a-service.md: the commands and edits are read from the page.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { bin } from './testing/installation.ts';
 import { whyMachineUnsupported } from '../worlds/simulator/native/support.ts';
 
 const root = join(import.meta.dirname, '..');
-const page = readFileSync(join(root, 'docs/tutorials/test-a-service.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/test-a-service.md'), 'utf8');
 
 /** The result of each command on the page, in order. The output on the page must match too. */
 const expectedResults = [

@@ -20,7 +20,7 @@ import { expectFaithful } from './testing/expect-faithful.ts';
 import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 
 /** The manual has a failing history for every checker. */
-const page = readFileSync(join(import.meta.dirname, '../../docs/appendix/verdicts.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../docs/reference/violations.md'), 'utf8');
 
 function readExample(section: string): OpEvent[] {
   const [, lines = ''] =

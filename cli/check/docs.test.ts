@@ -49,9 +49,9 @@ it('docs/reference/history-formats.md has a section for every format', () => {
   for (const name of Object.keys(formats)) expect(reference).toContain(`\n### ${name}\n`);
 });
 
-it('docs/guides/check.md shows the verdicts of its ambiguous histories', async () => {
+it('docs/check.md shows the verdicts of its ambiguous histories', async () => {
   const example = /```json\n([^`]*)```\s+```console\n\$ dtest check (\S+) --quiet\n([^\n…]*)/g;
-  const examples = [...readPage('guides/check.md').matchAll(example)];
+  const examples = [...readPage('check.md').matchAll(example)];
   expect(examples).toHaveLength(2);
   for (const [, history = '', name = '', shown = ''] of examples) {
     writeFileSync(name, history);

@@ -38,7 +38,7 @@ it('a correct box office is valid, and its custom fault counts as effective', as
 });
 
 it('the manual shows the whole file', () => {
-  const manual = read(import.meta.dirname, '../../docs/guides/extending.md');
+  const manual = read(import.meta.dirname, '../../docs/extending.md');
   expect(manual).toContain(read(system));
 });
 

@@ -6,7 +6,7 @@ import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts'
 import { resolveInstalled } from '../testing/installation.ts';
 
 const cwd = createSuiteDirectory();
-const guide = readFileSync(join(import.meta.dirname, '../../docs/guides/topologies.md'), 'utf8');
+const guide = readFileSync(join(import.meta.dirname, '../../docs/topologies.md'), 'utf8');
 const page = guide.split('\n## ').find((each) => each.startsWith('Test your Raft\n')) ?? '';
 const commands = [...page.matchAll(/^\$ dtest (.*)/gm)].map(([, line]) => line!);
 

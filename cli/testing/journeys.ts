@@ -27,7 +27,7 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     const project = await createProject('run');
     // npm builds the package from a git URL, which is too slow to do twice.
     await (world === 'local' ? installFromGit(project) : project.run('npm install "$TARBALL"'));
-    const [, setPath, ...afterInstalling] = listCommands('docs/tutorials/install.md');
+    const [, setPath, ...afterInstalling] = listCommands('docs/install.md');
     expect(afterInstalling).toEqual([readme.run]);
     const commands =
       world === 'local'
@@ -155,7 +155,7 @@ async function reproduceAsInGuide(project: Project, failedJob?: Project): Promis
 
 /** Returns the commands of the guide on reproducing a failure, with fewer repetitions. */
 function readGuideCommands(): string[] {
-  return listCommands('docs/guides/bugs.md').map((command) =>
+  return listCommands('docs/bugs.md').map((command) =>
     command.replace('--times 5', '--times 1').replace('--budget 5m', '--budget 2'),
   );
 }
@@ -165,7 +165,7 @@ async function installFromGit(project: Project): Promise<void> {
   const { url } = await repositoryIn(project.path);
   // The repository must belong to the project's user.
   await project.write({});
-  const [allowGit] = listCommands('docs/tutorials/install.md');
+  const [allowGit] = listCommands('docs/install.md');
   await project.run(`${allowGit}\nnpm install --save-dev '${url}'`);
   const describePackage = (directory: string) => ({
     manifest: project.read(join(directory, 'package.json')),

@@ -1,4 +1,4 @@
-// A store with the interface of "Test your Raft" in docs/guides/topologies.md. n1 leads for ever and the
+// A store with the interface of "Test your Raft" in docs/topologies.md. n1 leads for ever and the
 // others copy its log, but n2 does not apply one entry. No client can notice that, because only the
 // leader serves.
 import { createServer } from 'node:http';

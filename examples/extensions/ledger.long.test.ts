@@ -52,5 +52,5 @@ it.concurrent('a lost deposit is found by run, check, shrink and replay', async 
 
 it.each(['ledger.system.ts', 'rollback.ts'])('the manual shows all of %s', (name) => {
   const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8');
-  expect(read('../../docs/guides/extending.md')).toContain(read(name));
+  expect(read('../../docs/extending.md')).toContain(read(name));
 });

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { listCommands, readPage } from '../../cli/testing/printed-commands.ts';
 import { createWorkspace } from '../../cli/testing/workspace.ts';
 
-const page = 'docs/guides/clients.md';
+const page = 'docs/clients.md';
 const { directory, dtest, read, write } = createWorkspace({ hasReports: false });
 cpSync(import.meta.dirname, directory, { recursive: true });
 write('package.json', '{ "type": "module" }');

@@ -1,5 +1,5 @@
 // A key-value store that keeps each key in a file. It has two bugs on purpose:
-// docs/tutorials/test-a-service.md finds and fixes them.
+// docs/test-a-service.md finds and fixes them.
 import { randomUUID } from 'node:crypto';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

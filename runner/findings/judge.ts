@@ -1,5 +1,5 @@
 // Decides what each observation means. Every excuse that appears in a result is in this file, and
-// docs/reference/verdicts.md says what users can declare. runner/verdict/README.md lists the few
+// docs/verdicts.md says what users can declare. runner/verdict/README.md lists the few
 // events that observers leave out by rules of their own.
 //
 // An excuse needs a recorded cause that came before the observation, and that can have led to it.

@@ -49,7 +49,7 @@ import {
 } from '../findings/findings.ts';
 import { type Circumstances, isAtStandstill } from '../findings/observation.ts';
 
-// A run is valid if it meets every condition below. docs/guides/troubleshooting.md has a remedy
+// A run is valid if it meets every condition below. docs/troubleshooting.md has a remedy
 // for each `id` that can make a run unknown, and a test keeps the two in agreement.
 
 /** The facts about a finished run that the conditions read. */

@@ -184,11 +184,10 @@ function markdown({ columns, rows }: Table): string {
   return [columns, columns.map(() => '---'), ...rows].map(line).join('\n');
 }
 
-const pages = ['docs/guides', 'docs/reference', 'docs/appendix', 'examples/matrix'].flatMap(
-  (directory) =>
-    readdirSync(join(import.meta.dirname, '../..', directory))
-      .filter((name) => name.endsWith('.md'))
-      .map((name) => join(directory, name)),
+const pages = ['docs', 'docs/reference', 'examples/matrix'].flatMap((directory) =>
+  readdirSync(join(import.meta.dirname, '../..', directory))
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => join(directory, name)),
 );
 const marked = /<!-- table of (?<name>[\w-]+) -->\n[^]*?<!-- end of table -->/g;
 const isAccepting = process.env.DTEST_UPDATE !== undefined;

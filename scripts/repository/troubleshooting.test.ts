@@ -7,9 +7,9 @@ import { scenarioConditions } from '../../explore/conditions.ts';
 import { listConditions } from '../../explore/requests/conditions.ts';
 import { runConditions } from '../../runner/verdict/conditions.ts';
 
-const page = readFileSync(new URL('../../docs/guides/troubleshooting.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/troubleshooting.md', import.meta.url), 'utf8');
 const section = page.split('\n## ').find((each) => each.startsWith('UNKNOWN verdicts\n')) ?? '';
-const verdicts = readFileSync(new URL('../../docs/reference/verdicts.md', import.meta.url), 'utf8');
+const verdicts = readFileSync(new URL('../../docs/verdicts.md', import.meta.url), 'utf8');
 
 /** The conditions of other commands than `run` have their remedy in the last cell of their row. */
 const withRemedy = Array.from(

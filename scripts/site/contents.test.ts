@@ -24,13 +24,13 @@ it('no two pages have one address', () => {
 });
 
 it.each([
-  ['../reference/cli.md#dtest-run', '/reference/cli.md#dtest-run'],
-  ['bugs.md', '/manual/guides/bugs.md'],
-  ['../../examples/ci/', '/manual/examples/ci/index.md'],
-  ['../../index.ts', 'https://example.com/blob/main/index.ts'],
+  ['reference/cli.md#dtest-run', '/reference/cli.md#dtest-run'],
+  ['bugs.md', '/manual/bugs.md'],
+  ['../examples/ci/', '/manual/examples/ci/index.md'],
+  ['../index.ts', 'https://example.com/blob/main/index.ts'],
   ['https://jepsen.io/#analyses', 'https://jepsen.io/#analyses'],
 ])('the link %s of a guide leads to %s', (link, address) => {
-  expect(resolveLink(link, 'docs/guides/ci.md', options)).toBe(address);
+  expect(resolveLink(link, 'docs/ci.md', options)).toBe(address);
 });
 
 it('a link to a missing file is an error', () => {

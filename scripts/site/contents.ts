@@ -61,7 +61,7 @@ export function listPages({ groups }: Part): Page[] {
   return groups.flatMap(({ pages }) => pages);
 }
 
-/** Maps the path of each page to its path on the site, such as `manual/guides/ci.md`. */
+/** Maps the path of each page to its path on the site, such as `manual/ci.md`. */
 export function listRoutes(parts: readonly Part[]): ReadonlyMap<string, string> {
   const routes = parts.flatMap((part) =>
     listPages(part).map(({ path }): [string, string] => {

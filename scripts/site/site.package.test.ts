@@ -81,7 +81,7 @@ describe.skipIf(chromium === undefined)('the site', () => {
     await using watched = await watchedPage(browser);
     const { page } = watched;
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-    await page.goto(`${address}/manual/tutorials/test-a-service.html`, {
+    await page.goto(`${address}/manual/test-a-service.html`, {
       waitUntil: 'networkidle',
     });
     await page.locator('.language-console > button.copy').first().click({ force: true });
@@ -90,12 +90,12 @@ describe.skipIf(chromium === undefined)('the site', () => {
   });
 
   it.each([
-    ['continuous integration', '/manual/guides/ci.html'],
-    ['fsync', '/manual/reference/simulated-machine.html'],
-    ['known bug', '/manual/guides/bugs.html'],
+    ['continuous integration', '/manual/ci.html'],
+    ['fsync', '/manual/simulator.html'],
+    ['known bug', '/manual/bugs.html'],
     ['exit code', '/manual/reference/configuration.html'],
-    ['docker compose', '/manual/guides/compose.html'],
-    ['grpc', '/manual/guides/clients.html'],
+    ['docker compose', '/manual/compose.html'],
+    ['grpc', '/manual/clients.html'],
   ])('finds "%s" on %s', async (query, path) => {
     await using watched = await watchedPage(browser);
     const { page } = watched;

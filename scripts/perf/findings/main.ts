@@ -9,7 +9,7 @@ import { planTrial, runTrial } from './try.ts';
 const usage = `Usage: npm run findings -- [flags]
 
 Reproduces the database findings, their mitigations, and the runs that must be valid, until each command has been
-counted so often. Then it makes docs/appendix/findings.md of the counts. It keeps the history of a
+counted so often. Then it makes docs/reference/findings.md of the counts. It keeps the history of a
 run with an unexpected verdict, and exits with code 1 if a run that should be valid was invalid, or a finding never showed.
   --only PATTERN    repeat some: redis, ^flaw/, ^cure/, ^absent/, ^unshown/, ^soak/
   --tries N         runs of each command, with those counted before; default 10, and 0 only makes the page
