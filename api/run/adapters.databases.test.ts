@@ -11,6 +11,7 @@ const common = { world: 'local', rate: 50, seed: 1, store: createSuiteDirectory(
 const adapters = [
   { system: 'etcd', program: 'etcd', workloads: ['kv-cas', 'kv-txn'] },
   { system: 'postgresql', program: 'psql', workloads: ['kv-cas', 'txn-list-append', 'counter'] },
+  { system: 'patroni', program: 'patroni', workloads: ['kv-cas'] },
   { system: 'redis', program: 'redis-server', workloads: ['kv-cas', 'txn-list-append', 'counter'] },
   { system: 'redis-sentinel', program: 'redis-server', workloads: ['kv-cas', 'queue'] },
   { system: 'nats', program: 'nats-server', workloads: ['rw', 'queue'] },

@@ -24,9 +24,10 @@ if [ "$(id -u)" = 0 ]; then
   as="setpriv --reuid=$owner --regid=$(id -g $owner) --clear-groups $entry env HOME=/tmp"
 fi`;
 
-/** Prefers the server on PATH to Debian's. */
+/** Prefers the server on PATH to Debian's. If that is a link, the other tools of its version are beside its target. */
 export const asPostgres = `
 command -v postgres >/dev/null || for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done
+server=$(command -v postgres) && PATH=$(dirname "$(readlink -f "$server")"):$PATH
 ${runAs('postgres')}`;
 
 /**
