@@ -32,6 +32,7 @@ export default {
   nodes: 1,
   command: () => [process.execPath, '-e', ${JSON.stringify(server)}],
   env: ({ host, port }) => ({ HOST: host, PORT: port, MODE: '${mode}' }),
+  leader: () => true,
   client: http({ read: 'GET /get/{key}', write: 'PUT /put/{key}/{value}', scan: 'GET /scan/{from}/{to}' }),
 };`;
   writeFileSync(file, source);
@@ -43,6 +44,8 @@ export default {
 it.each<[string, TestFlags, string]>([
   ['lags', { staleReads: 'regular' }, 'invalid'],
   ['lags', { staleReads: 'allow' }, 'valid'],
+  ['lags', { staleReads: 'followers' }, 'unknown'],
+  ['works', { staleReads: 'followers' }, 'valid'],
   ['forgets', { staleReads: 'allow', settle: '200ms' }, 'invalid'],
   ['forgets', { staleReads: 'cache' }, 'valid'],
   ['works', { logViolation: ['listening'] }, 'invalid'],

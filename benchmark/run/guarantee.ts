@@ -54,6 +54,7 @@ export function findWeakerGuarantee(
     return { name, check: (events) => checker.check(historyOf(events)) };
   const { nowNs, signal } = source;
   const settleNs = (plan.checkerOptions?.settleMs ?? 0) * 1e6;
+  const dependsOnRole = plan.checkerOptions?.staleReads === 'followers';
   let deadlineNs: number | undefined;
   return {
     name,
@@ -67,11 +68,19 @@ export function findWeakerGuarantee(
           ...final.map((event, at) => ({ ...event, index: events.length + at })),
         ];
         const verdict = await checker.check(historyOf(all));
-        if (verdict.valid === 'valid' || isLast) return verdict;
+        if (verdict.valid === 'valid') return dependsOnRole ? unknownRole(verdict) : verdict;
+        if (isLast) return verdict;
         await realClock.sleep(pollMs, signal);
       }
     },
   };
+}
+
+/** The log of a round does not name the node that served an operation. */
+function unknownRole(verdict: Verdict): Verdict {
+  const summary =
+    "some reads were stale, and a benchmark does not record whether a follower served them; `dtest run` checks that, and `staleReads: 'allow'` accepts them here";
+  return { ...verdict, valid: 'unknown', summary };
 }
 
 /** Resolves with the events of the reads that succeeded. */
