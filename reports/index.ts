@@ -5,4 +5,4 @@ import { junit } from './junit.ts';
 import { markdown } from './markdown.ts';
 
 /** All reporters by name. */
-export const reporters: Readonly<Record<string, Reporter>> = { charts, html, junit, markdown };
+export const reporters: Readonly<Record<string, Reporter>> = { html, charts, junit, markdown };

@@ -155,7 +155,8 @@ export async function addReports(saved: ExecutedRun): Promise<ExecutedRun> {
   return {
     run: { ...kept, ...(debugMoment !== undefined && { debugMoment }) },
     directory,
-    problems: [...new Set([...problems, ...unrecorded, ...unrendered])],
+    // A summary has room for few of them, and names the page, which is the first report.
+    problems: [...new Set([...unrendered, ...problems, ...unrecorded])],
   };
 }
 

@@ -69,7 +69,7 @@ export default class Replay extends TestCommand {
   };
 
   protected async test(publisher: Publisher): Promise<TestOutcome | null> {
-    const { args, flags } = await this.parse(Replay);
+    const { args, flags, raw } = await this.parse(Replay);
     const { quiet, verbose, junit, markdown, debug, json: _, ...options } = flags;
     await publisher.reserveFiles({ junit, markdown });
     const { findResult, isForeignHistory, locateResult } = await import('../../results/kinds.ts');
@@ -107,7 +107,12 @@ export default class Replay extends TestCommand {
       { quiet: quiet || this.jsonEnabled(), describe: describeRun },
       (progress) => replay({ ...options, run: path, ...progress }),
     );
+    const typedFlags = raw.flatMap((token) => {
+      if (token.type === 'arg') return [];
+      const hasValue = this.ctor.flags[token.flag]?.type === 'option';
+      return hasValue ? [`--${token.flag}`, token.input] : [`--${token.flag}`];
+    });
     // Only now are the system's secrets known, which the command line must not show.
-    return createReplayOutcome(replayed, { command: this.typed(args.run, target), verbose });
+    return createReplayOutcome(replayed, { command: this.typed([target, ...typedFlags]), verbose });
   }
 }

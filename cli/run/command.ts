@@ -105,6 +105,6 @@ export default class Run extends TestCommand {
     const verified = verify && !interrupted ? [await verifyRun(run)] : [];
     const test = { system: system ?? run.plan.system, workload, options };
     const next = await chooseNextStep(run, test);
-    return createRunOutcome(run, { verbose, notes: [...verified, ...problems], next });
+    return createRunOutcome(run, { verbose, notes: [...problems, ...verified], next });
   }
 }

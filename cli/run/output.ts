@@ -27,11 +27,7 @@ export function createRunOutcome(run: Run, { verbose, notes, next }: RunOutput):
       const kept = formatKeptCluster(run);
       if (verbose)
         return [formatSummary(run, { omitsVerdict: true }), ...kept, ...notes].join('\n');
-      // Only a few notes fit, and the reader must learn it if the report that is named below is missing.
-      const { report = [], other = [] } = Object.groupBy(notes, (note) =>
-        note.includes('report.html') ? 'report' : 'other',
-      );
-      const additions = [createListRow('note', [...report, ...other], weights.caveat), keep(kept)];
+      const additions = [createListRow('note', notes, weights.caveat), keep(kept)];
       return formatBriefRun(run, { additions, next });
     },
     json: runJson(run),

@@ -32,6 +32,15 @@ describe('dtest in the sim world', () => {
     expect(exitCode).toBe(0);
   });
 
+  it('a replay names its run, and keeps a flag whose value is spelled like that run', async () => {
+    await dtest(`${simulate} -t 5s --seed 1 --reads local -q --store latest`);
+    const { stdout } = await dtest('replay latest --store latest -q --markdown replay.md');
+    expect(stdout).toMatch(/^✗ INVALID/u);
+    expect(read('replay.md')).toMatch(
+      /dtest replay latest\/\S+ --store latest --quiet --markdown replay.md/u,
+    );
+  });
+
   it('rejects --verify outside the simulator', async () => {
     const { stderr, exitCode } = await dtest('run register -w local --verify');
     expect(stderr).toContain('expected --world sim for --verify, got local');

@@ -51,10 +51,8 @@ export abstract class BaseCommand extends Command {
     return json;
   }
 
-  /** Returns the command line, which reports record for reproduction. `meant` replaces the argument `given`, or its default. */
-  protected typed(given?: string, meant?: string): string {
-    const words =
-      meant === undefined ? this.argv : [meant, ...this.argv.filter((arg) => arg !== given)];
+  /** Returns the command line, which reports record for reproduction. */
+  protected typed(words: readonly string[] = this.argv): string {
     const args = words.map((arg) => shellQuote(maskSecrets(arg)));
     return ['dtest', this.id ?? '', ...args].join(' ');
   }
