@@ -33,10 +33,10 @@ it('every reporter is registered under its name, and their files do not collide'
   const { artifacts, failures } = await renderAll(run, Object.values(reporters));
   expect(failures).toEqual([]);
   expect(artifacts.map(({ path }) => path)).toEqual([
+    'report.html',
     'charts/throughput.png',
     'charts/latency-quantiles.png',
     'charts/latency-raw.png',
-    'report.html',
     'junit.xml',
     'summary.md',
   ]);

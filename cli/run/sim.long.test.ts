@@ -37,7 +37,7 @@ describe('dtest in the sim world', () => {
     const { stdout } = await dtest('replay latest --store latest -q --markdown replay.md');
     expect(stdout).toMatch(/^✗ INVALID/u);
     expect(read('replay.md')).toMatch(
-      /dtest replay latest\/\S+ --store latest --quiet --markdown replay.md/u,
+      /replay \.\/latest\/\S+ --store latest --quiet --markdown replay.md/u,
     );
   });
 
