@@ -69,3 +69,15 @@ it('a run refuses an update without a key in an existing cluster, before it send
   await expect(running).rejects.toThrow('dequeue would change data that dtest did not create');
   expect(requests).toEqual([]);
 });
+
+it('a run calls no function of an existing cluster that updates without naming its key', async () => {
+  const calls: unknown[] = [];
+  const system = defineSystem({
+    name: 'staging',
+    addresses: ['127.0.0.1:1'],
+    client: { read: () => calls.push('read'), write: ({ value }) => calls.push(value) },
+  });
+  const running = runWithoutReports({ system, store, workload: 'rw', nemesis: 'none' });
+  await expect(running).rejects.toThrow('write would change data that dtest did not create');
+  expect(calls).toEqual([]);
+});

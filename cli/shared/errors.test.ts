@@ -14,7 +14,7 @@ it('a refusal that comes only after the baseline has the exit code of bad input'
   const system = defineSystem({
     name: 'staging',
     addresses: [`127.0.0.1:${(server.address() as AddressInfo).port}`],
-    client: { read: () => stored, write: ({ value }) => (stored = value) },
+    client: { read: () => stored, write: ({ value }) => (stored = { key: value }.key) },
   });
   const error = await run({ system, store, workload: 'rw', nemesis: 'none', ops: 10 }).catch(
     (thrown: unknown) => thrown,

@@ -119,7 +119,7 @@ export function assertUpdatesHaveKeys(
   if (keyless.length === 0) return;
   throw new UsageError(
     `expected every update of an existing cluster to have a key, but ${keyless.join(' and ')} would change data that dtest did not create. ` +
-      'Put {key} into the request, or set `hasKeys: true` if it is harmless. If the service has only one object, and dtest may destroy its content, set `hasKeys: false`',
+      'Put {key} into the request, or `key` into the function, or set `hasKeys: true` if the update is harmless. If the service has only one object, and dtest may destroy its content, set `hasKeys: false`',
   );
 }
 

@@ -161,12 +161,12 @@ interface Clients {
 
 /** Creates the source of connections for the definition's kind of client. */
 export function createClients(
-  { client }: Pick<SystemDefinition<unknown>, 'client'>,
+  { client, addresses }: Pick<SystemDefinition<unknown>, 'client' | 'addresses'>,
   cwd: string,
   simulated?: SimulatedFunctions,
 ): Clients {
   if (!('kind' in client)) {
-    const keyUse = new KeyUse();
+    const keyUse = addresses === undefined ? new KeyUse() : KeyUse.ofSources(client);
     return {
       keyUse,
       operations: toOperationNames(withTransactions(Object.keys(client))),

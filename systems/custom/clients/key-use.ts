@@ -20,6 +20,19 @@ export class KeyUse {
     return use;
   }
 
+  /**
+   * For a cluster with other people's data, where a trial call could already destroy some: an update
+   * whose source does not name `key` counts as ignoring it.
+   */
+  static ofSources(functions: object): KeyUse {
+    const use = new KeyUse();
+    for (const [name, code] of Object.entries(functions)) {
+      if (name === 'read' || /\bkey\b/u.test(String(code))) continue;
+      for (const op of toOperationNames([name])) use.#record(op, false);
+    }
+    return use;
+  }
+
   /** Calls a user's function, and notes whether it reads `key` from its arguments before it returns. */
   async observe<Result>(
     op: OpName,
