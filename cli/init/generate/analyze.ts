@@ -106,10 +106,9 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
   const parseCalls = (lines: readonly string[], from: string): ExampleClient =>
     parseGivenClient(lines, from, speaksResp ? 'resp' : 'tcp');
   const described = curl.length > 0 ? [] : readOpenApi(context);
-  let calls =
-    curl.length > 0
-      ? parseCalls(curl, '--curl')
-      : (findHttpClient(examples) ?? findHttpClient(described) ?? findTextClient(commands));
+  const exemplified = curl.length > 0 ? parseCalls(curl, '--curl') : findHttpClient(examples);
+  const derived = exemplified === undefined ? findHttpClient(described) : undefined;
+  let calls = exemplified ?? derived ?? findTextClient(commands);
 
   const start = await chooseStart(context, calls?.ports ?? []);
   if (ask !== undefined && curl.length === 0) {
@@ -124,8 +123,10 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
       ? await generateStart(context, start, called)
       : reportUnusedSetup(start, input);
   const client = section ?? generateOtherClient(context, launch.directory ?? '.', described);
+  // A user at a terminal has seen the client, and accepted it.
+  const isUnconfirmed = client === derived?.section && ask === undefined;
   const complete = await addApi(
-    removeChange(client, launch.directory),
+    { ...removeChange(client, launch.directory), isUnconfirmed },
     project,
     launch,
     context.notes,

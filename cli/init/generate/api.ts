@@ -6,9 +6,12 @@ import type { ClientSection } from './client.ts';
 import { quote } from './code.ts';
 import type { Launch } from './launch.ts';
 
-/** The workload `api` needs no client, so the field replaces one that has only placeholders. */
+/**
+ * The workload `api` needs no client, so the field replaces one that has only placeholders, or that nothing
+ * but the description suggests. A description does not say whether a route stores a value under any key.
+ */
 export async function addApi(
-  client: ClientSection,
+  { isUnconfirmed, ...client }: ClientSection & { readonly isUnconfirmed: boolean },
   { openApiFiles, directory }: Project,
   { lines: launchLines }: Launch,
   notes: string[],
@@ -29,8 +32,11 @@ export async function addApi(
     }
     const line = { code: `api: ${quote(`./${path}`)},`, origin: 'For the workload api.' };
     const found = `the API, for generated requests (${path})`;
-    if (client.isUnknown !== true)
+    if (client.isUnknown !== true && !isUnconfirmed)
       return { ...client, lines: [line, ...client.lines], found: [...client.found, found] };
+    notes.push(
+      'the file has no `client`; to test concurrent requests too, use --force with a --curl for a write and a read of one key',
+    );
     const preamble = "import { defineSystem } from 'dtest';";
     return { preamble, lines: [line], found: [found], guessed: [], open: [] };
   }

@@ -308,8 +308,18 @@ it('detects that the configuration already names the system', async () => {
   expect(other.isConfigured).toBe(false);
 });
 
-it('names an OpenAPI description as `api`, in place of a client that it cannot derive', async () => {
-  const description = { openapi: '3.0.3', paths: { '/jobs': { post: {} } } };
+const note = {
+  content: { 'application/json': { schema: { properties: { text: { type: 'string' } } } } },
+};
+
+it.each([
+  ['it cannot derive', { '/jobs': { post: {} } }],
+  [
+    'no example confirms',
+    { '/jobs/{id}': { get: {} }, '/jobs/{id}/notes': { post: { requestBody: note } } },
+  ],
+])('names an OpenAPI description as `api`, in place of a client that %s', async (_, paths) => {
+  const description = { openapi: '3.0.3', paths };
   const { text } = await initProject({ 'api/openapi.json': JSON.stringify(description) });
   expect(text).toContain("api: './api/openapi.json',");
   expect(text).not.toContain('client');
