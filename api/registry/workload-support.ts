@@ -1,6 +1,7 @@
 import { apiWorkloadName } from '../../core/api/description.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { OpName } from '../../core/history/event.ts';
-import type { Constraints, System } from '../../core/system/system.ts';
+import type { System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { withDerivedOperations } from '../../systems/bundled/derived.ts';
 import { withLeaderOperation } from '../../systems/custom/leader-operation.ts';
@@ -85,10 +86,17 @@ export function adaptToWorkload({ name, operations }: Workload, system: System):
 function withApiOperations(system: System, operations: readonly OpName[]): System {
   const { driver, constraints } = system;
   if (driver.api === undefined) return system;
-  const checkWorld: Constraints['checkWorld'] = (world) =>
-    world === 'kubernetes' || world === 'docker'
-      ? 'the workload api needs nodes without a route out; use --world sim or local'
-      : (constraints?.checkWorld?.(world) ?? null);
+  const checkOwn = (world: WorldName): string | null => constraints?.checkWorld?.(world) ?? null;
+  const checkWorld = (world: WorldName): string | null => {
+    const need = 'the workload api needs nodes without a route out, and containers have one';
+    const isolated = (['sim', 'local'] as const).filter((each) => checkOwn(each) === null);
+    // The system's own advice would lead back to Docker.
+    if (isolated.length === 0)
+      return `${need}; add a \`command\` that starts the program on this machine, or remove \`api\``;
+    return world === 'kubernetes' || world === 'docker'
+      ? `${need}; use --world ${isolated.join(' or ')}`
+      : checkOwn(world);
+  };
   return {
     ...system,
     driver: { ...driver, operations: [...driver.operations, ...operations] },

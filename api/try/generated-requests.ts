@@ -25,16 +25,19 @@ const check = {
 export async function tryGeneratedRequests(
   { world, flags, signal, onProgress }: Omit<ClusterTrial, 'changes'>,
   { system, nodes, milestones }: FinalTrial,
+  isWorldNamed: boolean,
 ): Promise<TryCheck[]> {
   if (system.driver.api === undefined || !milestones.includes('ready')) return [];
   const parts = resolveParts(apiWorkloadName, system);
-  const obstacle = whyWorldUnsupported(parts.system, world.name);
-  if (obstacle !== null) return [{ ...check, came: obstacle, result: 'skipped' }];
+  // `run api` would choose local processes too, where the client has got Docker.
+  const worldName = isWorldNamed || world.name !== 'docker' ? world.name : 'local';
+  const obstacle = whyWorldUnsupported(parts.system, worldName);
+  if (obstacle !== null) return [{ ...check, came: obstacle, result: 'wrong' }];
   onProgress?.('sending generated requests');
   try {
     const { set, timeout } = flags;
     const test = await resolveWithParts(parts, { set, timeout, nodes, nemesis: 'none', seed: 1 });
-    const plan = (await prepareTest(test, world.name, { signal })).createPlan();
+    const plan = (await prepareTest(test, worldName, { signal })).createPlan();
     const { api, cutShort } = await executeUnsaved(plan, parts, signal);
     const problem = api?.transcript.problem ?? cutShort;
     if (api !== undefined && problem === null) return [assess(api.transcript)];

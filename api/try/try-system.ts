@@ -14,9 +14,9 @@ import { findOpenItems } from '../../systems/custom/open-items.ts';
 import { parseDuration } from '../durations.ts';
 import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
-import { listSupportedWorkloads } from '../registry/parts.ts';
+import { listSupportedWorkloads, resolveParts } from '../registry/parts.ts';
 import { plural } from '../../reports/format.ts';
-import { getDefaultNodes } from '../../core/system/system.ts';
+import { type System, getDefaultNodes } from '../../core/system/system.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import { buildWithProgress } from '../plan/program.ts';
 import type { TestFlags } from '../plan/options.ts';
@@ -104,10 +104,12 @@ async function tryInWorld(
   const timeoutMs = parseDuration(options.timeout, '--timeout');
   const settings = resolveSettings(system, listTestSettings(system, flags));
   assertUnmasked(settings);
-  assertWorldSupported(system, guessWorld(options.world, system));
+  const scenarios = await listScenarios(system);
+  const workloads = listSupportedWorkloads(system).map(({ name }) => name);
+  const tested = restrictWorlds(system, workloads, scenarios);
+  assertWorldSupported(tested, guessWorld(options.world, tested));
   const nodes = options.nodes ?? getDefaultNodes(system);
   const { warnings = [], traits: { roles } = {} } = system;
-  const scenarios = await listScenarios(system);
   const notSimulated = await whyNotSimulatedByCommand(system);
   const common = {
     ...(notSimulated === null ? {} : { notSimulated }),
@@ -116,21 +118,15 @@ async function tryInWorld(
     system: system.name,
     nodes,
     ...(roles === undefined ? {} : { roles }),
-    workloads: listSupportedWorkloads(system).map(({ name }) => name),
+    workloads,
   };
-  const open = findOpenItems(system.file).map(({ location, text, advice }): TryCheck => ({
-    did: `read ${location}`,
-    came: text,
-    expected: 'no placeholder',
-    result: 'wrong',
-    next: advice,
-  }));
+  const open = checkOpenItems(system);
   if (open.length > 0) {
     const world = guessWorld(options.world, system);
     return { ...common, valid: 'invalid', world, findings: open, logs: {} };
   }
   assertValidSettings(system, settings, nodes);
-  const { world, why, worldFallback } = await chooseWorld(options.world, system, options);
+  const { world, why, worldFallback } = await chooseWorld(options.world, tested, options);
   onNote?.(`dtest try · ${system.name} · ${world.name} (${why}) · ${plural(nodes, 'node')}`);
   if (roles !== undefined) onNote?.(`roles: ${formatRoles(roles)}`);
   for (const warning of warnings) onNote?.(`warning: ${warning}`);
@@ -148,14 +144,15 @@ async function tryInWorld(
       flags,
       timeoutMs,
       workDir,
-      hasNoClient: hasNoClient(common.workloads, scenarios),
+      hasNoClient: hasNoClient(workloads, scenarios),
       signal,
       onProgress,
       onNote,
     };
     const work = () => tryWithProposals({ ...request, changes: [] });
     const tried = await (world.time === undefined ? work() : world.time.run(work));
-    const checks = [...tried.findings, ...(await tryGeneratedRequests(request, tried))];
+    const generated = await tryGeneratedRequests(request, tried, options.world !== 'auto');
+    const checks = [...tried.findings, ...generated];
     const findings = await proposeEdits(system, checks, { shouldApply: options.apply });
     const finalRoles = tried.system.traits?.roles;
     return maskData({
@@ -171,6 +168,26 @@ async function tryInWorld(
   } finally {
     await rm(workDir, { recursive: true, force: true });
   }
+}
+
+function checkOpenItems({ file }: System): TryCheck[] {
+  return findOpenItems(file).map(({ location, text, advice }) => ({
+    did: `read ${location}`,
+    came: text,
+    expected: 'no placeholder',
+    result: 'wrong',
+    next: advice,
+  }));
+}
+
+/** If only generated requests can test a system, only their worlds are of use. */
+function restrictWorlds(
+  system: System,
+  workloads: readonly string[],
+  scenarios: readonly string[],
+): System {
+  const hasOnlyApi = scenarios.length === 0 && hasNoClient(workloads, scenarios);
+  return hasOnlyApi ? resolveParts(apiWorkloadName, system).system : system;
 }
 
 function hasNoClient(workloads: readonly string[], scenarios: readonly string[]): boolean {
