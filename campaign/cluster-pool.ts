@@ -1,7 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
+import { apiWorkloadName } from '../core/api/description.ts';
 import type { Plan } from '../core/run/run.ts';
 import { classifyFailure } from '../diagnosis/failure-kind.ts';
+import { hasSeenNothing } from '../api/evaluate/api/examine.ts';
 import { loadParts } from '../api/registry/parts.ts';
 import { RunAborted, executeRun } from '../api/run/saved-run.ts';
 import { loadWorld } from '../api/worlds/worlds.ts';
@@ -13,6 +15,8 @@ import type { SaveResult } from './thread.ts';
 interface ClusterRun {
   readonly digest: Digest;
   readonly saved: SaveResult;
+  /** Whether it was stopped before it had seen anything. Its seed then counts as not run. */
+  readonly isAbandoned: boolean;
 }
 
 export interface ClusterOptions {
@@ -38,9 +42,12 @@ export function createClusterPool({ atOnce, store, campaign }: ClusterOptions): 
       forEachConcurrent(jobs, { workers: atOnce, signal }, async (job, broken) => {
         const startMs = performance.now();
         const { plan } = job;
-        const ran = await runOnCluster(plan, { store, campaign });
+        // `--time` bounds any other run, but not the control runs that examine a difference.
+        const stop = plan.workload === apiWorkloadName ? signal : undefined;
+        const ran = await runOnCluster(plan, { store, campaign }, stop);
         runsByPlan.set(plan, ran);
-        if (!broken.aborted) onResult(job, ran.digest, performance.now() - startMs);
+        if (!broken.aborted && !ran.isAbandoned)
+          onResult(job, ran.digest, performance.now() - startMs);
         runsByPlan.delete(plan);
         const { path } = ran.saved;
         if (!wanted.delete(plan) && path !== null) await rm(path, { recursive: true, force: true });
@@ -59,21 +66,28 @@ export function createClusterPool({ atOnce, store, campaign }: ClusterOptions): 
 export async function runOnCluster(
   plan: Plan,
   { store, campaign }: Pick<ClusterOptions, 'store' | 'campaign'>,
+  signal?: AbortSignal,
 ): Promise<ClusterRun> {
   try {
     const [parts, world] = await Promise.all([loadParts(plan), loadWorld(plan.world)]);
     const request = { plan, parts, world, store, keep: false, facts: { campaign } };
-    const { run, directory, problems } = await executeRun({ ...request, dropsValid: true }, {});
+    const { run, directory, problems } = await executeRun(
+      { ...request, dropsValid: true },
+      { ...(signal && { signal }) },
+    );
     const failure = classifyFailure(run.results.verdict)?.signature ?? null;
     return {
       digest: createDigest({ ...run, virtualNs: 0, events: 0 }, null),
       saved: { path: directory.path, failure, problems },
+      isAbandoned:
+        signal?.aborted === true && run.results.valid === 'unknown' && hasSeenNothing(run.results),
     };
   } catch (error) {
     const path = error instanceof RunAborted ? error.path : null;
     return {
       digest: createHarnessErrorDigest(error),
       saved: { path, failure: null, problems: [] },
+      isAbandoned: signal?.aborted === true,
     };
   }
 }

@@ -1,5 +1,5 @@
 // Plans the workload `api`, whose faults come one at a time, between its requests or within one.
-import { isCrash } from '../../core/api/script.ts';
+import { isCrash, roundMs } from '../../core/api/script.ts';
 import { UsageError } from '../../core/failure.ts';
 import { type Rng, rngOf } from '../../core/math/rng.ts';
 import type { Plan, PlannedFault } from '../../core/run/run.ts';
@@ -9,8 +9,6 @@ import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { removeExcludedFaults } from './excluded-faults.ts';
 import { type NemesisScope, isAllFaults, parseNemesis } from './nemesis-choice.ts';
 
-/** A round stands for this much of `--time`. */
-const roundMs = 8000;
 /** The observer must see that a node was down, or the fault would seem to have had no effect. */
 const faultMs = 400;
 /** A crash needs a run with the same beginning for comparison, which is cheapest without other faults. */

@@ -74,6 +74,9 @@ export interface ApiScript {
   readonly settleMs?: number | undefined;
 }
 
+/** A round of writes and reads stands for this much of `--time`. */
+export const roundMs = 8000;
+
 /** The name of the field that is the status of an answer. */
 export const statusField = '(status)';
 
@@ -116,6 +119,8 @@ export interface Transcript {
   readonly unstable: ReadonlySet<string>;
   /** The IDs of the reads that were compared across a fault or on a replica. */
   readonly compared: ReadonlySet<number>;
+  /** For each comparison that was due, the number of accepted reads that it has covered. */
+  readonly comparisons: ReadonlyMap<'fault' | 'replica', number>;
   /** Why the steps ended early, if they did. */
   readonly problem?: string | undefined;
 }

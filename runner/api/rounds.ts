@@ -1,7 +1,12 @@
 // Generates the steps of a run. Each planned fault is a round: some writes, reads of what they may have
 // changed, the fault, and the same reads again.
 import type { ApiOperation, ApiRequest } from '../../core/api/description.ts';
-import { type ScriptedFault, type ScriptedRequest, isCrash } from '../../core/api/script.ts';
+import {
+  type ScriptedFault,
+  type ScriptedRequest,
+  isCrash,
+  roundMs,
+} from '../../core/api/script.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Rng, rngOf } from '../../core/math/rng.ts';
 import { RequestSource, type Send } from '../../workloads/api/requests.ts';
@@ -12,10 +17,10 @@ import type { Sequence } from './sequence.ts';
 const roundLengths = [8, 20, 40, 60];
 /** Before the reads, work in the background gets this long to finish. */
 const quietMs = { virtual: 1200, real: 300 };
-/** In virtual time, some rounds let a minute pass, so that lifetimes have visibly run down. */
+/** In virtual time, some rounds let a minute pass, so that lifetimes have visibly run down. Few objects have one, so it takes many such rounds. */
 const longPauseMs = 65_000;
 /** The share of those rounds. Nodes that talk to each other are expensive to simulate for that long. */
-const longPauseShares = { alone: 0.2, cluster: 0.02 };
+const longPauseShares = { alone: 0.5, cluster: 0.02 };
 /** A crash that waits for a long request falls back to any request after this many writes. */
 const maxArmedWrites = 100;
 const roundsBeforeCrash = 3;
@@ -44,7 +49,10 @@ export class Rounds {
     this.#rng = rngOf(run.test.plan.seed, 'api');
     // A crash chooses among the operations that it has seen.
     const isEven = run.test.plan.faults.some(isCrash);
-    this.#source = new RequestSource(operations, this.#rng.split('requests'), { isEven });
+    this.#source = new RequestSource(operations, this.#rng.split('requests'), {
+      isEven,
+      turn: run.test.plan.seed,
+    });
   }
 
   async perform(): Promise<void> {
@@ -151,13 +159,16 @@ export class Rounds {
   }
 
   async #writeSome(send: Send, isDone = () => false): Promise<void> {
-    const { test, earlyStop } = this.#run;
+    const { test, earlyStop, recorder } = this.#run;
+    // A slow service would otherwise take many times `--time`, and as long again for each control run.
+    const endNs = recorder.nowNs() + roundMs * 1e6;
     const limit = test.plan.ops === 0 ? Infinity : test.plan.ops;
     const scale = Math.max(1, this.#source.countFocused() / 8);
     let left = Math.ceil(this.#rng.pick(roundLengths) * scale);
     for (let tries = 20 + 4 * left; left > 0 && tries > 0; tries--) {
       if (earlyStop.signal.aborted || this.#writes >= limit || isDone()) return;
       if (await this.#source.write(send)) left--;
+      if (recorder.nowNs() > endNs) return;
     }
   }
 

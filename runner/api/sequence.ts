@@ -1,6 +1,11 @@
 // Performs the steps of the workload `api`, whether they are being generated or repeated.
 import { type Masks, isMasked, learnNoise, listDifferences } from '../../checkers/api-answers.ts';
-import { type ApiAnswer, type ApiDriver, isUnavailable } from '../../core/api/description.ts';
+import {
+  type ApiAnswer,
+  type ApiDriver,
+  isAccepted,
+  isUnavailable,
+} from '../../core/api/description.ts';
 import type {
   CompareStep,
   CrashStep,
@@ -51,6 +56,7 @@ export class Sequence implements Disposable {
   readonly #faults = new Map<number, string>();
   readonly #differences: ObservedDifference[] = [];
   readonly #compared = new Set<number>();
+  readonly #comparisons = new Map<'fault' | 'replica', number>();
   readonly #unstable = new Set<string>();
   #survey: Survey;
   #probes: readonly ScriptedRequest[];
@@ -91,6 +97,7 @@ export class Sequence implements Disposable {
       probes: this.#probes,
       unstable: this.#unstable,
       compared: this.#compared,
+      comparisons: this.#comparisons,
       problem,
     };
   }
@@ -230,23 +237,24 @@ export class Sequence implements Disposable {
       report(await this.#readUnmasked(readings), { pause }, [first, first]);
     }
     if (pausesMs !== undefined) return;
+    let kept = readings;
     if (fault !== undefined && (await this.#inject(id, fault, this.#nextFaultId++))) {
       const node = this.getWriter();
       const processes = node === first ? [restart] : [restart, replica];
       const found = await this.#converge(readings, {
         node,
         masks: { ...masks, processes },
-        counts: true,
+        countsAs: 'fault',
       });
       report(found, 'fault', [first, node]);
       // The replicas would show the same difference again.
-      if (found.length > 0) return;
+      kept = readings.filter(({ read }) => !found.some((each) => each.read === read));
     }
     const writer = this.getWriter();
     for (const node of this.listReplicas()) {
       const own = { ...masks, processes: [restart, replica] };
       report(
-        await this.#converge(readings, { node, writer, masks: own, counts: true }),
+        await this.#converge(kept, { node, writer, masks: own, countsAs: 'replica' }),
         'replica',
         [writer, node],
       );
@@ -310,7 +318,7 @@ export class Sequence implements Disposable {
     readings: readonly Reading[],
     options: ConvergeOptions,
   ): Promise<ReadDifference[]> {
-    const { node, writer, masks, waitsFor = () => true } = options;
+    const { node, writer, masks, countsAs, waitsFor = () => true } = options;
     const { test, recorder } = this.#run;
     const { script, checkerOptions } = test.plan;
     const endNs =
@@ -318,14 +326,15 @@ export class Sequence implements Disposable {
     let open = readings
       .filter(({ read }) => !isMasked(read.operation, masks))
       .map((each) => ({ ...each, later: [] as ApiAnswer[] }));
-    if (options.counts === true) for (const { read } of open) this.#compared.add(read.id);
+    if (countsAs !== undefined) this.#count(open, countsAs);
     const compare = (
       { read, answer, later }: (typeof open)[number],
       used = masks,
     ): ReadDifference[] =>
-      listDifferences(read.operation, [answer, later.at(-1) ?? answer], used)
-        .map((each) => ({ ...each, read }))
-        .filter((each) => !this.#isKnown(each, writer !== undefined));
+      listDifferences(read.operation, [answer, later.at(-1) ?? answer], used).map((each) => ({
+        ...each,
+        read,
+      }));
     for (let delayMs = repeatAfterMs; open.length > 0; delayMs *= 3) {
       for (const each of open) {
         // Time passes for the writer too.
@@ -344,7 +353,7 @@ export class Sequence implements Disposable {
       open.map(({ read: { operation }, later }) => ({ operation, answers: later.slice(-2) })),
     );
     const silent = open.find(({ later }) => later.at(-1)?.status === 0);
-    if (silent !== undefined && options.counts === true && !this.#isOver())
+    if (silent !== undefined && countsAs !== undefined && !this.#isOver())
       throw new ClusterFailure(`${node.id} no longer answers ${silent.read.operation}`);
     return this.#isOver()
       ? []
@@ -353,15 +362,10 @@ export class Sequence implements Disposable {
         );
   }
 
-  /** A difference that has lasted once is examined there. Waiting for it in each later round would only cost time. */
-  #isKnown({ read, field }: ReadDifference, isOfReplica: boolean): boolean {
-    if (this.#run.test.plan.script !== undefined) return false;
-    return this.#differences.some(
-      (each) =>
-        each.read.operation === read.operation &&
-        each.field === field &&
-        (each.across === 'replica') === isOfReplica,
-    );
+  #count(readings: readonly Reading[], comparison: 'fault' | 'replica'): void {
+    for (const { read } of readings) this.#compared.add(read.id);
+    const accepted = readings.filter(({ answer }) => isAccepted(answer)).length;
+    this.#comparisons.set(comparison, (this.#comparisons.get(comparison) ?? 0) + accepted);
   }
 
   #read(node: Node, read: ScriptedRequest): Promise<ApiAnswer> {
@@ -384,8 +388,8 @@ interface ConvergeOptions {
   readonly masks: Masks;
   /** Whether a difference is worth waiting for. Default: any is. */
   readonly waitsFor?: (difference: Difference) => boolean;
-  /** Whether the reads count as compared. Default: false. */
-  readonly counts?: boolean;
+  /** The comparison to which the reads belong. Absent in a survey. */
+  readonly countsAs?: 'fault' | 'replica';
 }
 
 /**

@@ -35,12 +35,12 @@ export class RequestSource {
   /** The reads that have been accepted, by their text. They may find an object that was deleted since. */
   readonly #earlierReads = new Map<string, ApiRequest>();
 
-  /** `isEven` favors no operation of the run's groups. */
-  constructor(operations: readonly ApiOperation[], rng: Rng, { isEven = false } = {}) {
+  /** `isEven` favors no operation of the run's groups. Runs with consecutive values of `turn` go through all groups. */
+  constructor(operations: readonly ApiOperation[], rng: Rng, { isEven = false, turn = 0 } = {}) {
     this.#rng = rng;
     this.#operations = operations;
     this.#arguments = new ArgumentSource(rng, this.#known);
-    this.#weights = weighWrites(operations, rng, isEven ? [1] : [0.05, 1, 1, 3]);
+    this.#weights = weighWrites(operations, rng, { favors: isEven ? [1] : [0.05, 1, 1, 3], turn });
   }
 
   /** How many operations the run concentrates on. */
@@ -188,13 +188,13 @@ function selectEvenly(requests: readonly ApiRequest[], count: number): ApiReques
 function weighWrites(
   operations: readonly ApiOperation[],
   rng: Rng,
-  favors: readonly number[],
+  { favors, turn }: { readonly favors: readonly number[]; readonly turn: number },
 ): Map<ApiOperation, number> {
   const writes = operations.filter(({ isRead }) => !isRead);
   const specific = writes.filter(({ isGeneric }) => isGeneric !== true);
   const isLarge = specific.length > maxWritesInFocus;
   const groups = isLarge
-    ? [rng.pick(specific), ...(rng.float() < 0.3 ? [rng.pick(specific)] : [])]
+    ? [selectInTurn(specific, turn), ...(rng.float() < 0.3 ? [rng.pick(specific)] : [])]
     : specific;
   const inGroups = specific.filter(({ group }) => groups.some((each) => each.group === group));
   const focused = rng.shuffle(inGroups).slice(0, 2 * maxWritesInFocus);
@@ -212,6 +212,22 @@ function weighWrites(
       return [operation, mayBeNeeded ? Math.min(0.5, focused.length / others / 4) : 0];
     }),
   );
+}
+
+/**
+ * Returns an operation of the group whose turn it is. A random choice would miss some groups for dozens of
+ * runs. A large group has several turns, and a tiny one has one too.
+ */
+function selectInTurn(operations: readonly ApiOperation[], turn: number): ApiOperation {
+  const turns = [...Map.groupBy(operations, ({ group }) => group).values()]
+    .flatMap((same) =>
+      same
+        .slice(0, Math.ceil((2 * same.length) / maxWritesInFocus))
+        .map((operation, rank) => ({ operation, rank, size: same.length })),
+    )
+    .sort((one, other) => one.rank - other.rank || other.size - one.size);
+  // The first seed of a campaign is 1.
+  return turns.at((turn - 1) % turns.length)?.operation as ApiOperation;
 }
 
 /** Whether an operation may create the object in whose URL another one acts: `POST /a/{}/cards` for `/cards/{}`. */

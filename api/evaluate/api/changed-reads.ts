@@ -45,30 +45,69 @@ export async function examineReads(
 ): Promise<ReadExamination> {
   const findings: Finding[] = [];
   const unexplained: ObservedDifference[] = [];
+  /** The differences that need no further search, wherever they appear. */
+  const settled: ObservedDifference[] = [];
+  const isOpen = (one: ObservedDifference): boolean =>
+    !settled.some((other) => isAlike(one, other));
   let searches = 0;
   for (const [id, seen] of Map.groupBy(transcript.differences, ({ stepId }) => stepId)) {
     const last = transcript.steps.find((step) => step.id === id) as CompareStep;
     const durationMs = transcript.durationsMs.get(id) ?? 0;
-    let open: readonly ObservedDifference[] = seen;
+    let open: readonly ObservedDifference[] = seen.filter(isOpen);
     for (let isFirst = true; open.length > 0 && findings.length < maxFindings; isFirst = false) {
       const cases = listCases(transcript, withReads(last, open), findings);
       if (isFirst)
         open = await removeExplained(open, { ...(cases[0] as Case), durationMs }, controls);
+      if (searches >= maxSearches) break;
       const recurred =
-        searches < maxSearches ? await findRecurrence(open, cases, controls) : undefined;
+        (await findRecurrence(open, cases, controls)) ??
+        (await findOtherField(open, { transcript, last, findings }, controls));
       if (recurred === undefined) break;
       searches++;
       const [found, wanted] = recurred;
       const result = await confirm(found, wanted, controls);
       if (result === 'unexplained') unexplained.push(wanted);
-      else if (result !== 'noise') findings.push(result);
-      open = open.filter(
-        ({ read, field }) => read.operation !== wanted.read.operation || field !== wanted.field,
-      );
+      else if (typeof result === 'object') findings.push(result);
+      // Time may explain a difference in one round, and a bug may cause the same one in the next.
+      if (result !== 'timed') settled.push(wanted);
+      open = open.filter((each) => !isAlike(each, wanted));
     }
     unexplained.push(...open);
   }
   return { findings, unexplained };
+}
+
+function isAlike(one: ObservedDifference, other: ObservedDifference): boolean {
+  return (
+    one.read.operation === other.read.operation &&
+    one.field === other.field &&
+    one.across === other.across
+  );
+}
+
+interface Findings {
+  readonly transcript: Transcript;
+  readonly last: CompareStep;
+  readonly findings: readonly Finding[];
+}
+
+/** One operation may have two bugs. A value that the steps of a finding leave alone has another cause. */
+async function findOtherField(
+  open: readonly ObservedDifference[],
+  { transcript, last, findings: [finding] }: Findings,
+  controls: Controls,
+): Promise<readonly [Case, ObservedDifference] | undefined> {
+  const getName = (field = ''): string | undefined => field.split('.').at(-1);
+  const named = open.filter(
+    ({ field, before }) =>
+      !isWhole(field) && typeof before !== 'object' && getName(field) !== getName(finding?.field),
+  );
+  if (finding === undefined || named.length === 0) return undefined;
+  const known = await controls.run([...finding.steps.slice(0, -1), withReads(last, named)], {
+    settleMs: shrinkSettleMs,
+  });
+  const others = named.filter((one) => known?.differences.every((other) => !isAlike(one, other)));
+  return findRecurrence(others, listCases(transcript, last, []), controls);
 }
 
 /**
@@ -129,7 +168,10 @@ async function findRecurrence(
       })) ?? {};
     const recurring = open.filter((one) => differences.some((other) => isSame(one, other)));
     // A single value says more than a list that has changed, and a field more than a whole answer.
-    const single = recurring.filter(({ before }) => typeof before !== 'object');
+    // An outer field is easier to read than a nested one.
+    const single = recurring
+      .filter(({ before }) => typeof before !== 'object')
+      .sort((one, other) => one.field.split('.').length - other.field.split('.').length);
     const wanted = single.find(({ field }) => !isWhole(field)) ?? single[0] ?? recurring[0];
     if (wanted !== undefined) return [{ ...each, last: withReads(each.last, [wanted]) }, wanted];
   }
@@ -171,15 +213,18 @@ function measureChange({ field, before, after }: Difference): number {
   return field.startsWith('(') ? NaN : toNumber(after) - toNumber(before);
 }
 
-/** Shrinks a case that has recurred, and checks the result. Shrinking may turn it into noise, so the case itself is the fallback. */
+/**
+ * Shrinks a case that has recurred, and checks the result. Shrinking may turn it into noise, so the case itself
+ * is the fallback. Resolves with `dataless` if it needs no write, and with `timed` if a pause has the same effect.
+ */
 async function confirm(
   found: Case,
   wanted: ObservedDifference,
   controls: Controls,
-): Promise<Finding | 'noise' | 'unexplained'> {
+): Promise<Finding | 'dataless' | 'timed' | 'unexplained'> {
   const shrunk = await shrinkCase(found, wanted, controls);
-  if (listWrites(shrunk.prefix).length === 0) return 'noise';
-  let result: 'noise' | 'unexplained' = 'unexplained';
+  if (listWrites(shrunk.prefix).length === 0) return 'dataless';
+  let result: 'timed' | 'unexplained' = 'unexplained';
   for (const each of [shrunk, found]) {
     const transcript = await controls.run([...each.prefix, each.last], each);
     const seen = transcript?.differences.find((other) => isSame(wanted, other));
@@ -187,7 +232,7 @@ async function confirm(
     const durationMs = transcript.durationsMs.get(each.last.id) ?? 0;
     controls.problem = undefined;
     const left = await removeExplained([seen], { ...each, durationMs }, controls);
-    if (left.length === 0) result = 'noise';
+    if (left.length === 0) result = 'timed';
     else if (!controls.hasProblem()) return describe(transcript, seen);
   }
   return result;

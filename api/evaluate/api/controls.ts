@@ -50,6 +50,10 @@ export class Controls {
     return this.problem !== undefined;
   }
 
+  wasStopped(): boolean {
+    return this.#signal?.aborted === true;
+  }
+
   toScript(steps: readonly Step[]): ApiScript {
     return { ...this.#learned, steps };
   }

@@ -3,23 +3,14 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
-import { type ApiDefinition, defineSystem, run, trySystem } from '../../../index.ts';
+import { campaign, defineSystem, run, trySystem } from '../../../index.ts';
 import { findNamespaceSupport } from '../../../worlds/local/network-mode.ts';
 import { whyMachineUnsupported } from '../../../worlds/simulator/native/support.ts';
+import { defineTickets } from './testing/tickets.system.ts';
 
 const store = createSuiteDirectory();
 const directory = join(import.meta.dirname, 'testing');
 const description = join(directory, 'tickets.yaml');
-
-function defineTickets(args: readonly string[], api: Partial<ApiDefinition> = {}) {
-  const program = ['/usr/bin/python3', '-S', join(directory, 'tickets.py')];
-  return defineSystem({
-    name: 'tickets',
-    nodes: 1,
-    api: { description, ...api },
-    command: ({ address, dataDir }) => [...program, address, dataDir, ...args],
-  });
-}
 
 function simulate(system: ReturnType<typeof defineTickets>, nemesis: string, seed = 1) {
   return run({ system, store, world: 'sim', nemesis, seed, time: '16s', date: '2027-01-15' });
@@ -63,6 +54,14 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     expect(saved.results.reason).toMatch(/^a crash within POST \/tickets .* left neither/);
   });
 
+  it('is unknown if chance keeps the twin from being compared', async () => {
+    const { run: saved } = await simulate(defineTickets(['moody']), 'kill:all');
+    expect(saved.results.valid).toBe('unknown');
+    expect(saved.results.reason).toMatch(
+      /not tried: comparing later answers .*\(POST \/tickets had/,
+    );
+  });
+
   it('is unknown if no write is sent', async () => {
     const system = defineTickets(['flag'], { without: ['POST *'] });
     expect((await simulate(system, 'kill:all')).valid).toBe('unknown');
@@ -86,6 +85,13 @@ describe.skipIf(findNamespaceSupport().tools === undefined)(
       expect(connections).toBe(0);
     });
 
+    it('gives up a run at the time limit of its campaign', async () => {
+      const system = join(directory, 'tickets.system.ts');
+      const limits = { time: '60m', timeLimit: '1s' };
+      const summary = await campaign({ systems: system, world: 'local', store, ...limits });
+      expect(summary).toMatchObject({ valid: 'unknown', done: 0, reachedTimeLimit: true });
+    });
+
     it('finds what a restart changes', async () => {
       const options = { world: 'local', nemesis: 'kill:all', time: '8s', settle: '200ms' } as const;
       const { run: saved } = await run({
@@ -102,4 +108,20 @@ describe.skipIf(findNamespaceSupport().tools === undefined)(
 it('refuses an existing cluster', async () => {
   const system = defineSystem({ name: 'live', api: description, addresses: ['127.0.0.1:1'] });
   await expect(run({ system, store })).rejects.toThrow('expected a cluster that dtest starts');
+});
+
+it.for([
+  [{}, 'auto', 'add a `command` that starts the program on this machine'],
+  [{}, 'sim', 'add a `command` that starts the program on this machine'],
+  [{ command: 'tickets' }, 'docker', 'containers have one; use --world'],
+] as const)('names a next step for an image with %j in --world %s', async ([more, world, step]) => {
+  const system = defineSystem({
+    name: 'boxed',
+    api: description,
+    image: 'tickets',
+    port: 80,
+    ...more,
+  });
+  await expect(run({ system, store, world })).rejects.toThrow(step);
+  await expect(trySystem({ system, world })).rejects.toThrow(step);
 });

@@ -3,18 +3,24 @@
 import { apiWorkloadName } from '../../../core/api/description.ts';
 import type { Transcript } from '../../../core/api/script.ts';
 import type { JsonObject } from '../../../core/json.ts';
-import type { Plan } from '../../../core/run/run.ts';
-import { type RecordEntry, createUntried } from '../../../core/verdict/obligations.ts';
+import type { Plan, Results } from '../../../core/run/run.ts';
+import type { RecordEntry } from '../../../core/verdict/obligations.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { count, plural } from '../../../reports/format.ts';
 import type { Execution } from '../../../runner/execution.ts';
 import type { Parts } from '../../registry/parts.ts';
 import { examineReads } from './changed-reads.ts';
 import { Controls } from './controls.ts';
-import { countWrites, hasSeenWrite, listOperationEntries } from './coverage.ts';
-import { type Finding, nameRule } from './finding.ts';
+import {
+  countWrites,
+  hasReachedEnd,
+  hasSeenWrite,
+  listComparisonEntries,
+  listOperationEntries,
+} from './coverage.ts';
+import { type Finding, declareIntended, nameRule } from './finding.ts';
 import { examineCrash } from './torn-request.ts';
-import { examineTwin } from './twin.ts';
+import { examineTwin, hasLaterRequest } from './twin.ts';
 
 export interface ApiExamination {
   readonly verdict: Verdict;
@@ -30,7 +36,7 @@ const maxKeptFailures = 8;
 /** Resolves with undefined unless the execution has performed steps of the workload `api`. */
 export async function examineApi(
   plan: Plan,
-  { api, facts: { checksum } }: Execution,
+  { api, cutShort, facts: { checksum } }: Execution,
   { parts, signal }: { readonly parts: Parts; readonly signal?: AbortSignal | undefined },
 ): Promise<ApiExamination | undefined> {
   if (api === undefined) return undefined;
@@ -39,7 +45,11 @@ export async function examineApi(
   if (known !== undefined) return known;
   const { transcript, description } = api;
   const controls = new Controls(plan, parts, transcript, signal);
-  const { verdict, record } = await examine(transcript, controls, description !== undefined);
+  const isGenerated = description !== undefined;
+  const { verdict, record } =
+    cutShort === null
+      ? await examine(transcript, controls, isGenerated)
+      : { verdict: summarizeUnfinished(transcript, cutShort), record: [] };
   const operations = description === undefined ? [] : listOperationEntries(description, transcript);
   const examination = { verdict, record: [...operations, ...record] };
   if (verdict.valid === 'invalid' && checksum !== undefined && signal?.aborted !== true) {
@@ -54,44 +64,74 @@ async function examine(
   controls: Controls,
   isGenerated: boolean,
 ): Promise<ApiExamination> {
-  const { steps, faults, problem } = transcript;
+  const { steps, problem } = transcript;
   const { findings, unexplained } = await examineReads(transcript, controls);
   if (findings.length > 0) return { verdict: createViolation(findings, controls), record: [] };
 
   const crash = steps.find((step) => step.kind === 'crash');
-  const hasFault = steps.some(({ kind, id }) => kind === 'compare' && faults.has(id));
   const ofCrash = crash && (await examineCrash(transcript, crash, controls));
+  if (typeof ofCrash === 'object')
+    return { verdict: createViolation([ofCrash], controls), record: [] };
   // A crash may or may not have applied its request, so no twin can be built for that run.
-  const hasTwin = hasFault && crash === undefined && problem === undefined;
+  const hasTwin = hasLaterRequest(transcript) && crash === undefined && problem === undefined;
   const ofTwin = hasTwin ? await examineTwin(transcript, controls) : undefined;
-  const [later] = [ofCrash, ofTwin].filter((each) => typeof each === 'object');
-  if (later !== undefined) return { verdict: createViolation([later], controls), record: [] };
+  if (ofTwin?.kind === 'finding')
+    return { verdict: createViolation([ofTwin.finding], controls), record: [] };
 
-  const record = [
-    ...(ofTwin === 'same'
-      ? []
-      : [createUntried('comparing later answers with a run without faults')]),
-    ...(ofCrash === 'same'
-      ? []
-      : [createUntried('a crash within a request', 'it needs --world sim --nemesis ambush:kill')]),
-  ];
+  const record = listComparisonEntries(transcript, { twin: ofTwin, crash: ofCrash }, isGenerated);
   const why = controls.problem === undefined ? '' : `; a control run failed: ${controls.problem}`;
-  const [first] = unexplained;
-  if (first !== undefined) {
-    const field = first.field === '' ? '' : ` in ${first.field}`;
-    const summary = `the answer of ${first.read.operation} differed${field}, but not again on new processes${why}`;
-    return { verdict: { checker, valid: 'unknown', summary }, record };
+  const [seen] = [
+    ...unexplained.map(({ read: { operation }, field }) => ({ operation, field })),
+    ...(ofTwin?.kind === 'unexplained' ? [ofTwin] : []),
+  ];
+  if (seen !== undefined) {
+    const ending = controls.wasStopped()
+      ? 'the run was stopped before that was confirmed'
+      : `not again on new processes${why}`;
+    return { verdict: createDoubt(seen, ending), record };
   }
-  if (ofCrash === 'incomparable') {
-    const summary = `the state after a crash could not be compared${why}`;
+  if (ofCrash === 'incomparable' || (ofTwin?.kind === 'incomparable' && controls.hasProblem())) {
+    const subject = crash === undefined ? 'the answers after a fault' : 'the state after a crash';
+    const summary = `${subject} could not be compared${why}`;
     return { verdict: { checker, valid: 'unknown', summary }, record };
   }
   return { verdict: summarizePass(transcript, isGenerated), record };
 }
 
+/** Whoever has ended a run early does not want to wait for its control runs. */
+function summarizeUnfinished({ differences: [seen] }: Transcript, cutShort: string): Verdict {
+  if (seen === undefined) return { checker, valid: 'unknown', summary: `the run ${cutShort}` };
+  const { read, field } = seen;
+  return createDoubt(
+    { operation: read.operation, field },
+    'the run was stopped before that was confirmed',
+  );
+}
+
+function createDoubt(
+  { operation, field }: Readonly<Record<'operation' | 'field', string>>,
+  ending: string,
+): Verdict {
+  const place = field === '' ? '' : ` in ${field}`;
+  return {
+    checker,
+    valid: 'unknown',
+    summary: `the answer of ${operation} differed${place}, but ${ending}; if that is intended, add to \`api\`: ${declareIntended(operation, field)}`,
+    details: { isUnconfirmed: true },
+  };
+}
+
+/** Whether a run of the workload has seen nothing suspicious, so that nothing is lost if it is discarded. */
+export function hasSeenNothing({ verdict, findings = [] }: Results): boolean {
+  return (
+    verdict.parts?.every(({ details }) => details?.isUnconfirmed !== true) === true &&
+    findings.every(({ kind, status }) => kind === 'incomplete-check' || status === 'excused')
+  );
+}
+
 function summarizePass(transcript: Transcript, isGenerated: boolean): Verdict {
   const { sent, accepted } = countWrites(transcript);
-  const { compared, problem, exchanges } = transcript;
+  const { compared, problem } = transcript;
   const details = { writes: sent, acceptedWrites: accepted, comparedReads: compared.size };
   const lack = (summary: string): Verdict => ({
     checker,
@@ -101,7 +141,9 @@ function summarizePass(transcript: Transcript, isGenerated: boolean): Verdict {
   });
   if (accepted === 0)
     return lack(`none of ${plural(sent, 'write')} was accepted; dtest try shows why`);
-  if (compared.size === 0 && (isGenerated || exchanges.size === 0))
+  if (!isGenerated && !hasReachedEnd(transcript))
+    return lack('the last of the saved requests could not be sent or compared');
+  if (isGenerated && compared.size === 0)
     return lack('no read was compared across a fault or on a replica');
   if (isGenerated && !hasSeenWrite(transcript))
     return lack('no accepted write changed a compared read; list reads by POST in `api.reads`');

@@ -35,7 +35,7 @@ interface Comparison extends ControlOptions {
   readonly masks: Masks;
 }
 
-/** Resolves with `incomparable` if a control run did not finish. */
+/** Resolves with `incomparable` if a control run did not finish, or the crashed node no longer answers a read. */
 export async function examineCrash(
   transcript: Transcript,
   step: CrashStep,
@@ -43,7 +43,7 @@ export async function examineCrash(
 ): Promise<Finding | 'same' | 'incomparable'> {
   const whole = listStepsBefore(transcript, step.id);
   const screened = await findTear(whole, { controls, step, masks: controls.masks }, transcript);
-  if (typeof screened === 'string') return screened;
+  if (screened === 'same') return screened;
 
   // The run may have had no restart of an empty system, which shows the reads that describe a process.
   const fault = { ...step.fault, kind: 'kill', variant: 'one' };
@@ -79,41 +79,41 @@ async function findTear(
   const crashed = known ?? (await run(step.at));
   if (crashed === undefined) return 'incomparable';
   if (!crashed.steps.some((each) => each.kind === 'crash' && typeof each.at === 'number'))
-    return 'same';
+    return known === undefined ? 'incomparable' : 'same';
   const found: Partial<Record<'before' | 'after', ReadDifference>> = {};
   // A crash at the first call leaves the old state, and a kill at a later one usually the new state.
   const isEarly = step.at === 1 || step.fault.variant === 'power';
   for (const at of isEarly ? (['before', 'after'] as const) : (['after', 'before'] as const)) {
     const other = await run(at);
-    if (other === undefined) return 'incomparable';
-    const difference = findDifference(step.reads, [other, crashed], masks);
-    if (difference === undefined) return 'same';
-    found[at] = difference;
+    const difference = other && findDifference(step.reads, [other, crashed], masks);
+    if (difference === 'same') return difference;
+    if (typeof difference === 'object') found[at] = difference;
   }
-  return {
-    crashed,
-    fromBefore: found.before as ReadDifference,
-    fromAfter: found.after as ReadDifference,
-  };
+  const { before: fromBefore, after: fromAfter } = found;
+  return fromBefore && fromAfter ? { crashed, fromBefore, fromAfter } : 'incomparable';
 }
 
 function findDifference(
   reads: readonly ScriptedRequest[],
   runs: readonly [Transcript, Transcript],
   masks: Masks,
-): ReadDifference | undefined {
+): ReadDifference | 'same' | 'incomparable' {
   const noise = learnReadNoise(reads, runs);
+  let isComplete = true;
   for (const read of reads) {
     const [expected, actual] = runs.map(({ exchanges }) => exchanges.get(read.id)?.answers.at(-1));
-    if (expected === undefined || actual === undefined || [expected, actual].some(isUnavailable))
+    if (expected === undefined || actual === undefined || isUnavailable(expected)) continue;
+    if (isUnavailable(actual)) {
+      isComplete = false;
       continue;
+    }
     const [first] = listDifferences(read.operation, [expected, actual], {
       ...masks,
       noises: [noise, ...(masks.noises ?? [])],
     });
     if (first !== undefined) return { ...first, read };
   }
-  return undefined;
+  return isComplete ? 'same' : 'incomparable';
 }
 
 function learnReadNoise(reads: readonly ScriptedRequest[], runs: readonly Transcript[]): Noise {

@@ -3,7 +3,7 @@
 //
 // Twins have other seeds and other pauses, and one is restarted while it is empty. What differs between them
 // is generated, or depends on time or on a position in a log.
-import { learnNoise, listDifferences } from '../../../checkers/api-answers.ts';
+import { type Masks, learnNoise, listDifferences } from '../../../checkers/api-answers.ts';
 import { parseTime } from '../../../checkers/noise.ts';
 import { type ApiAnswer, isUnavailable } from '../../../core/api/description.ts';
 import {
@@ -14,8 +14,8 @@ import {
   listWrites,
 } from '../../../core/api/script.ts';
 import type { Controls } from './controls.ts';
-import { type Finding, Narrator, declareIntended, nameFault } from './finding.ts';
-import { keepEssential, shrinkSteps, toPause } from './steps.ts';
+import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './finding.ts';
+import { keepEssential, listStepsBefore, shrinkSteps, toPause } from './steps.ts';
 
 /** By how much each twin stretches its pauses. All must agree, so more of them rule out more chance. */
 const pauseFactors = [1, 1.5, 0.5, 1, 2];
@@ -24,28 +24,79 @@ const agedTwin = 1;
 const screeningTwins = 3;
 /** The runs with faults that must agree in the end. */
 const faultyRuns = 4;
+/** Each costs a search of dozens of runs. */
+const maxSearches = 3;
 
 interface Divergence extends Difference {
   readonly request: ScriptedRequest;
   readonly step: Step;
 }
 
-/** Resolves with `incomparable` if no twin could be compared. */
+export type TwinExamination =
+  | { readonly kind: 'same' }
+  /** `write` is the operation that has ruled the comparison out, unless a twin has failed. */
+  | { readonly kind: 'incomparable'; readonly write: string | undefined }
+  | { readonly kind: 'finding'; readonly finding: Finding }
+  /** All twins agree on another answer, but the run's own has not recurred. */
+  | { readonly kind: 'unexplained'; readonly operation: string; readonly field: string };
+
+/** Whether a request has followed a fault. The reads that a step repeats after its own fault are compared there. */
+export function hasLaterRequest({ steps, faults }: Transcript): boolean {
+  const firstFault = steps.findIndex(({ kind, id }) => kind === 'compare' && faults.has(id));
+  return (
+    firstFault >= 0 && steps.slice(firstFault + 1).some((step) => listRequests(step).length > 0)
+  );
+}
+
+function listRequests(step: Step): readonly ScriptedRequest[] {
+  return step.kind === 'compare' ? step.reads : listWrites([step]);
+}
+
 export async function examineTwin(
   transcript: Transcript,
   controls: Controls,
-): Promise<Finding | 'same' | 'incomparable'> {
+): Promise<TwinExamination> {
   const twins: Transcript[] = [];
-  let wanted: Divergence | undefined;
-  for (let turn = 0; turn < screeningTwins; turn++) {
-    const twin = await runTwin(transcript, turn, controls);
-    if (twin === undefined) return 'incomparable';
-    twins.push(twin);
-    const found = findDivergence([transcript], twins, controls);
-    if (typeof found === 'string') return found;
-    wanted = found;
+  let { masks } = controls;
+  /** Adds twins for as long as a divergence survives them. */
+  const screen = async (count: number): Promise<Divergence | 'same' | 'incomparable'> => {
+    for (;;) {
+      const found = twins.length === 0 ? undefined : findDivergence([transcript], twins, masks);
+      if (typeof found === 'string' || (found !== undefined && twins.length >= count)) return found;
+      const twin = await runTwin(transcript, twins.length, controls);
+      if (twin === undefined) return found ?? 'incomparable';
+      twins.push(twin);
+    }
+  };
+  for (let searches = 0; ; searches++) {
+    const wanted = await screen(screeningTwins);
+    if (wanted === 'same') return { kind: wanted };
+    if (wanted === 'incomparable') {
+      const runs = [transcript, ...twins];
+      const write = listWrites(transcript.steps).find((each) =>
+        isUnsteady(listAnswers(runs, each)),
+      );
+      return { kind: wanted, write: write?.operation };
+    }
+    const { request, field } = wanted;
+    const unexplained = { kind: 'unexplained', operation: request.operation, field } as const;
+    if (searches === maxSearches) return unexplained;
+    const result = await confirm({ transcript, twins, wanted, masks }, controls);
+    if (typeof result === 'object') return { kind: 'finding', finding: result };
+    if (result === 'dataless') masks = leaveOut(wanted, masks);
+    else if (isSame(await screen(pauseFactors.length), wanted)) return unexplained;
   }
-  return (wanted && (await confirm({ transcript, twins, wanted }, controls))) ?? 'same';
+}
+
+function isSame(found: Divergence | string, { request, field }: Divergence): found is Divergence {
+  return typeof found === 'object' && found.request.id === request.id && found.field === field;
+}
+
+function leaveOut({ request: { operation }, field }: Divergence, masks: Masks): Masks {
+  const { processes = [], ignored = [] } = masks;
+  return isWhole(field)
+    ? { ...masks, processes: [...processes, { operations: [operation], fields: [] }] }
+    : { ...masks, ignored: [...ignored, `${operation} ${field}`] };
 }
 
 function runTwin(
@@ -72,17 +123,14 @@ function runTwin(
 function findDivergence(
   faulty: readonly [Transcript, ...Transcript[]],
   twins: readonly Transcript[],
-  controls: Controls,
+  known: Masks,
   others: readonly Transcript[] = [],
 ): Divergence | 'same' | 'incomparable' {
   const [{ steps, faults }] = faulty;
   const firstFault = steps.findIndex(({ kind, id }) => kind === 'compare' && faults.has(id));
-  const entries = steps.flatMap((step, at) => {
-    const requests = step.kind === 'compare' ? step.reads : listWrites([step]);
-    return requests.map((request) => ({ step, request, isLater: at > firstFault }));
-  });
-  const listAnswers = (runs: readonly Transcript[], { id }: ScriptedRequest): ApiAnswer[] =>
-    runs.flatMap(({ exchanges }) => exchanges.get(id)?.answers ?? []);
+  const entries = steps.flatMap((step, at) =>
+    listRequests(step).map((request) => ({ step, request, isLater: at > firstFault })),
+  );
   const groups = entries.map(({ request, isLater }) =>
     (isLater ? [faulty, twins] : [[...faulty, ...twins]]).map((runs) => ({
       operation: request.operation,
@@ -92,39 +140,41 @@ function findDivergence(
   // After a write that went another way by chance, or got no answer, the states may differ.
   const end = entries.findIndex(
     ({ step }, at) =>
-      step.kind === 'write' &&
-      groups[at]?.some(({ answers }) =>
-        answers.some((each) => isUnavailable(each) || each.status !== answers[0]?.status),
-      ),
+      step.kind === 'write' && groups[at]?.some(({ answers }) => isUnsteady(answers)),
   );
   const comparable = end < 0 ? entries : entries.slice(0, end);
   const earlier = others.length === 0 ? [] : listRepetitions(others);
   const masks = {
-    ...controls.masks,
+    ...known,
     noises: [learnNoise([...groups.slice(0, comparable.length).flat(), ...earlier])],
   };
+  let hasCompared = false;
   for (const { step, request } of comparable.filter(({ isLater }) => isLater)) {
     const [expected] = listAnswers(twins, request);
     const [actual] = listAnswers(faulty, request);
     if (expected === undefined || actual === undefined || [expected, actual].some(isUnavailable))
       continue;
+    hasCompared = true;
     const found = listDifferences(request.operation, [expected, actual], masks).find(
       ({ before, after }) => [before, after].some((value) => parseTime(value).length === 0),
     );
     if (found !== undefined) return { ...found, request, step };
   }
-  return comparable.some(({ isLater }) => isLater) ? 'same' : 'incomparable';
+  return hasCompared ? 'same' : 'incomparable';
+}
+
+function listAnswers(runs: readonly Transcript[], { id }: ScriptedRequest): ApiAnswer[] {
+  return runs.flatMap(({ exchanges }) => exchanges.get(id)?.answers ?? []);
+}
+
+function isUnsteady(answers: readonly ApiAnswer[]): boolean {
+  return answers.some((each) => isUnavailable(each) || each.status !== answers[0]?.status);
 }
 
 /** Lists the answers of runs with the same steps, by request. */
 function listRepetitions(runs: readonly Transcript[]) {
-  const requests = (runs[0]?.steps ?? []).flatMap((step) =>
-    step.kind === 'compare' ? step.reads : listWrites([step]),
-  );
-  return requests.map(({ id, operation }) => ({
-    operation,
-    answers: runs.flatMap(({ exchanges }) => exchanges.get(id)?.answers ?? []),
-  }));
+  const requests = (runs[0]?.steps ?? []).flatMap(listRequests);
+  return requests.map((each) => ({ operation: each.operation, answers: listAnswers(runs, each) }));
 }
 
 interface Suspicion {
@@ -132,13 +182,15 @@ interface Suspicion {
   /** The twins of the whole run, which know its noise. */
   readonly twins: readonly Transcript[];
   readonly wanted: Divergence;
+  readonly masks: Masks;
 }
 
+/** Resolves with `dataless` if the divergence needs no write before the fault, and with `absent` if it does not recur. */
 async function confirm(
-  { transcript, twins, wanted }: Suspicion,
+  { transcript, twins, wanted, masks }: Suspicion,
   controls: Controls,
-): Promise<Finding | undefined> {
-  const { request, step, field } = wanted;
+): Promise<Finding | 'dataless' | 'absent'> {
+  const { request, step } = wanted;
   const last: Step =
     step.kind === 'compare'
       ? { kind: 'compare', id: step.id, reads: [request], pausesMs: [] }
@@ -158,14 +210,16 @@ async function confirm(
       if (twin === undefined || again === undefined) return undefined;
       own.push(twin);
       faulty.push(again);
-      found = findDivergence(faulty, own, controls, twins);
-      if (typeof found === 'string' || found.request.id !== request.id || found.field !== field)
-        return undefined;
+      found = findDivergence(faulty, own, masks, twins);
+      if (!isSame(found, wanted)) return undefined;
     }
     return typeof found === 'string' ? undefined : { first, found };
   };
-  const all = keepEssential(transcript.steps.slice(0, transcript.steps.indexOf(step)), transcript);
-  if ((await compare(all, 2, 1)) === undefined) return undefined;
+  const whole = listStepsBefore(transcript, step.id);
+  const essential = keepEssential(whole, transcript);
+  // A refused write or a read may have had an effect.
+  const all = (await compare(essential, 2, 1)) === undefined ? whole : essential;
+  if (all === whole && (await compare(whole, 2, 1)) === undefined) return 'absent';
   const prefix = await shrinkSteps(all, {
     needed: [request],
     isEnough: async (steps) => (await compare(steps, 1, 1)) !== undefined,
@@ -173,9 +227,9 @@ async function confirm(
   });
   // Without a write before it, a fault can have changed only the process.
   const lastFault = prefix.findLastIndex(({ kind }) => kind === 'compare');
-  if (listWrites(prefix.slice(0, lastFault)).length === 0) return undefined;
+  if (listWrites(prefix.slice(0, lastFault)).length === 0) return 'dataless';
   const shown = await compare(prefix, faultyRuns, pauseFactors.length);
-  return shown && describe(shown.first, shown.found);
+  return shown === undefined ? 'absent' : describe(shown.first, shown.found);
 }
 
 function describe(transcript: Transcript, found: Divergence): Finding {

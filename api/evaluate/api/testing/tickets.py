@@ -42,6 +42,8 @@ def handle(method, parts, body):
     if (method, parts) == ("POST", ["tickets"]):
         if dialed:
             dial()
+        if bug == "moody" and random.random() < 0.5:
+            return None
         state["issued"] += 1
         key = uuid.uuid4().hex
         tickets[key] = {"id": key, "at": time.time(), "urgent": body.get("urgent", False)}
