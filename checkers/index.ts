@@ -64,7 +64,7 @@ export interface CheckerEntry {
   readonly summary: string;
   /** Time complexity in n, the number of operations. */
   readonly cost: string;
-  /** Its section in docs/reference/checkers.md, if the heading is not the name of the checker. */
+  /** Its section in the manual and in usage.ts, if that is not the name of the checker. */
   readonly section?: string;
   readonly create: (options?: CheckerOptions) => Checker;
 }

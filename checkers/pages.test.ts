@@ -1,72 +1,51 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { inProcess } from '../cli/testing/in-process.ts';
+import { fence, joinPage } from '../scripts/docs/markdown.ts';
+import { expectGenerated } from '../scripts/docs/testing/expect-generated.ts';
 import { checkers, sectionOf } from './index.ts';
+import { violations } from './testing/violations.ts';
 
-const root = join(import.meta.dirname, '..');
-const docs = join(root, 'docs');
-const verdicts = join(docs, 'reference', 'violations.md');
 const directory = mkdtempSync(join(tmpdir(), 'dtest-pages-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** A checker's heading, a history, and a command with its output for that history. */
-const example =
-  /## (?<checker>[\w-]+)\n+```jsonl\n(?<history>[^`]*)```\n+```console\n\$ dtest (?<command>[^\n]+)\n(?<output>[^`]*)```/g;
-const examples = [...readFileSync(verdicts, 'utf8').matchAll(example)].map(
-  ({ groups: { checker = '', history = '', command = '', output = '' } = {} }) => {
-    return { checker, history, command, output };
-  },
-);
+const sessions = new Map<string, { readonly command: string; readonly output: string }>();
 
-/** Set by `npm run docs`, which writes the output of the commands into the page. */
-const isAccepting = process.env.DTEST_UPDATE !== undefined;
-
-async function outputOf(history: string, command: string): Promise<string> {
-  const words = command.split(' ');
-  const file = words.find((word) => word.endsWith('.jsonl')) ?? 'history.jsonl';
-  writeFileSync(join(directory, file), history);
-  const { stdout, stderr } = await inProcess(directory, words);
-  // The advice is the same for every example. The other two lines repeat the headline and the command.
-  const text = (stdout + stderr).replaceAll(
-    /^ +(next: .*|note: levels that hold.*|checker .* ms)\n/gm,
-    '',
-  );
-  return `${text.trimEnd()}\n`;
-}
-
-describe('docs/reference/violations.md', () => {
-  it.each(examples)('has a headline of at most 30 words for $checker', ({ output }) => {
-    // Counts, and the levels that still hold, follow the sentence.
-    const [, sentence = ''] = /^\w+ \S+: (.*?)(?: \([^()]+: \d+\).*)?$/mu.exec(output) ?? [];
-    expect(sentence).not.toBe('');
-    expect(sentence.split(' ').length).toBeLessThanOrEqual(30);
-  });
-
-  it.each(examples)(
-    'shows the current output for the $checker example',
-    async ({ history, command, output }) => {
-      const now = await outputOf(history, command);
-      if (!isAccepting) {
-        expect(output).toBe(now);
-        return;
-      }
-      const page = readFileSync(verdicts, 'utf8');
-      writeFileSync(
-        verdicts,
-        page.replace(`${command}\n${output}\`\`\``, () => `${command}\n${now}\`\`\``),
-      );
-    },
-  );
+beforeAll(async () => {
+  for (const [checker, { lines, flags = [] }] of Object.entries(violations)) {
+    writeFileSync(join(directory, 'history.jsonl'), `${lines.join('\n')}\n`);
+    const words = ['check', 'history.jsonl', '--checker', checker, ...flags];
+    const { stdout, stderr } = await inProcess(directory, words);
+    // The advice is the same for every example. The other two lines repeat the headline and the command.
+    const output = (stdout + stderr)
+      .replaceAll(/^ +(next: .*|note: levels that hold.*|checker .* ms)\n/gm, '')
+      .trimEnd();
+    sessions.set(checker, { command: `$ dtest ${words.join(' ')}`, output });
+  }
 });
 
-describe.each(Object.values(checkers))('the manual for $name', (checker) => {
-  it('has a section and an example', () => {
-    const section = sectionOf(checker);
-    expect(readFileSync(join(docs, 'reference', 'checkers.md'), 'utf8')).toContain(
-      `\n## ${section}\n`,
-    );
-    expect(examples.map((each) => each.checker)).toContain(section);
-  });
+it('every checker has an example', () => {
+  expect(new Set(Object.keys(violations))).toEqual(new Set(Object.values(checkers).map(sectionOf)));
+});
+
+it.each(Object.keys(violations))('the example of %s fails, in at most 30 words', (checker) => {
+  // Counts, and the levels that still hold, follow the sentence.
+  const headline = /^(?:INVALID|UNKNOWN) \S+: (.*?)(?: \([^()]+: \d+\).*)?$/mu;
+  const [, sentence = ''] = headline.exec(sessions.get(checker)?.output ?? '') ?? [];
+  expect(sentence).not.toBe('');
+  expect(sentence.split(' ').length).toBeLessThanOrEqual(30);
+});
+
+it('docs/reference/violations.md shows the current output (npm run docs rewrites it)', () => {
+  const page = joinPage('Example violations', 'checkers/testing/violations.ts', [
+    'This page has a short history for each [checker](checkers.md), and the evidence that `dtest check` prints for it. `✗` marks the operations at which the violation shows. The histories of `log-patterns` and `stats` are `UNKNOWN`, because a history alone cannot violate those checkers.',
+    ...[...sessions].flatMap(([checker, { command, output }]) => [
+      `## ${checker}`,
+      fence('jsonl', violations[checker]?.lines ?? []),
+      fence('console', [command, output]),
+    ]),
+  ]);
+  return expectGenerated('docs/reference/violations.md', page);
 });

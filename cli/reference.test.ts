@@ -1,17 +1,11 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { formatPage } from '../scripts/docs/format-page.ts';
+import { expectGenerated } from '../scripts/docs/testing/expect-generated.ts';
 import { commands } from './commands.ts';
 import { inProcess } from './testing/in-process.ts';
 import { formatCliReference } from './testing/reference.ts';
 
-it('docs/reference/cli.md matches the commands (npm run docs rewrites it)', async () => {
-  const path = join(import.meta.dirname, '../docs/reference/cli.md');
-  const page = await formatPage(formatCliReference());
-  if (process.env.DTEST_UPDATE === undefined) expect(readFileSync(path, 'utf8')).toBe(page);
-  else writeFileSync(path, page);
-});
+it('docs/reference/cli.md matches the commands (npm run docs rewrites it)', () =>
+  expectGenerated('docs/reference/cli.md', formatCliReference()));
 
 describe('--help', () => {
   const showHelp = async (command: string, ...topic: string[]): Promise<string> =>

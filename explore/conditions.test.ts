@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { decide } from '../core/verdict/decision.ts';
-import { listDocumentedConditions } from '../core/testing/documented-conditions.ts';
 import type { Validity } from '../core/verdict/verdict.ts';
 import { type ScenarioFacts, scenarioConditions } from './conditions.ts';
 
@@ -71,8 +70,7 @@ it.each(cases)('a scenario without the evidence for %s is %s', (id, expected, ch
   expect([valid, unmet[0]?.id]).toEqual([expected, id]);
 });
 
-it('every condition has a case above, and a row in the manual', () => {
+it('every condition has a case above', () => {
   const ids = scenarioConditions.map(({ id }) => id);
   expect([...new Set(cases.map(([id]) => id))]).toEqual(ids);
-  expect(listDocumentedConditions('Explorations')).toEqual(ids);
 });

@@ -20,8 +20,7 @@ import type { BaselineFacts } from './baseline.ts';
 import type { LogFindings } from './node-problems.ts';
 import { maxSteps } from './trace.ts';
 
-// A scenario is valid if it meets every condition below. docs/verdicts.md has a row for
-// each `id`, and a test keeps the two in agreement.
+// A scenario is valid if it meets every condition below.
 
 export interface ScenarioFacts
   extends BaselineFacts, Pick<ScenarioResult, 'cases' | 'failures' | 'leftOutBecause'> {

@@ -16,6 +16,17 @@ import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import { holdsTrafficFor } from '../core/cluster/cluster.ts';
 import { type FaultClass, faultClasses } from '../core/faults/fault-class.ts';
 
+const summaries: Readonly<Record<AmbushVariant, string>> = {
+  files: 'nodes lose power as they create, truncate, rename or remove a file',
+  sync: 'nodes lose power while they save a rare change of their state',
+  'cut-off': 'nodes are cut off at a rare change of their state',
+  'new-leader': 'each leader is cut off soon after it has won',
+  'second-election': 'voters lose power after they have voted, and each winner is cut off',
+  'hung-disk': 'the disks of candidates and leaders hang, and then their power fails',
+  'bare-majority':
+    'each leader briefly reaches only a bare majority, and the other nodes get its messages much later',
+};
+
 const scriptSummaries: Readonly<Record<string, string>> = {
   'second-election': 'each new leader is cut off as it wins, and its voters are restarted',
   'late-votes': 'a candidate is cut off, and gets its votes after the election',
@@ -51,6 +62,20 @@ export const ambush: Nemesis = {
   name: 'ambush',
   summary:
     'kills, pauses or stalls a node, or cuts its power or links, at a critical moment such as a system call, a vote or an election win',
+  variantSummaries: {
+    ...summaries,
+    ...scriptSummaries,
+    kill: 'a node is killed at an event, such as right after a reply to a client',
+    power: 'a node loses power at an event, such as a write or a sync',
+    pause: 'a node is paused at an event, such as the arrival of a message',
+    isolate: 'a node is cut off at an event, such as the sending of a message',
+    stall: 'one part of a node slows down, such as its syncs or the threads at a lock',
+    [handoverVariant]:
+      'the quorum keeps changing, and the node that stays in it is hit at each change',
+  },
+  details: [
+    'An ambush on an election gives up if that election takes more than 8 s. For a slower system, give the fault a longer `for` in a schedule. In containers and network namespaces, these ambushes need NFQUEUE in the kernel, except for `idle-leader` and `paused-leader`.',
+  ],
   variants,
   selection: {
     isStateTriggered: true,
@@ -138,17 +163,6 @@ function isTriggeredByWorld(
     isAmbushable(cluster) && !(isScripted(variant) && holdsTrafficFor(cluster.network, variant))
   );
 }
-
-const summaries: Readonly<Record<AmbushVariant, string>> = {
-  files: 'nodes lose power as they create, truncate, rename or remove a file',
-  sync: 'nodes lose power while they save a rare change of their state',
-  'cut-off': 'nodes are cut off at a rare change of their state',
-  'new-leader': 'each leader is cut off soon after it has won',
-  'second-election': 'voters lose power after they have voted, and each winner is cut off',
-  'hung-disk': 'the disks of candidates and leaders hang, and then their power fails',
-  'bare-majority':
-    'each leader briefly reaches only a bare majority, and the other nodes get its messages much later',
-};
 
 function parseVariant(variant: string): AmbushVariant {
   const shape = ambushVariants.find((each) => each === variant);

@@ -20,6 +20,9 @@ import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
 export const flaky: Nemesis = {
   name: 'flaky',
   summary: 'makes links drop, corrupt, duplicate, delay or reorder messages',
+  details: [
+    'Local nodes without network namespaces get proxies, which see only an ordered stream of bytes. `loss`, `duplication` and `corruption` are not available there.',
+  ],
   variants: ['loss', 'duplication', 'slow', 'lag', 'corruption'],
   evidence: { counter: 'impairments', sparesClients: true },
   requires: {

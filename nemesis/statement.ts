@@ -32,6 +32,25 @@ export const statement: Nemesis = {
   name: 'statement',
   summary:
     'before or after the statements of a node to a database or another service: ends the connection, fails or delays the statement, or kills or pauses the node',
+  variantSummaries: {
+    reset: 'the connection ends with RST',
+    fin: 'the connection ends with FIN; `close` is another name for this variant',
+    failover:
+      'an SQL session ends with `57P01` or 1053, a Redis command gets `LOADING` or `NOSCRIPT`, and an HTTP request gets 503 or 502',
+    conflict:
+      'an SQL statement gets a serialization failure or a deadlock, if its isolation level allows one there, and an `EXEC` after `WATCH` returns nil',
+    delay: 'the statement or its reply arrives late',
+    kill: 'the caller is killed',
+    pause: 'the caller is paused until the fault ends',
+  },
+  details: [
+    'A fault hits a statement either before the server has seen it, or after it took effect but before the caller has the reply. To limit the fault to the calls from one role to another, name both, as in `statement:reset:web/db`.',
+    'A node finds the addresses of its proxies in `roles`, `nodes` and `peers`. A call to any other address bypasses the proxies, and so does a call within a role. The proxies need neither root nor network namespaces. The database may run in a container if you pass its URL to `postgres()`, `mysql()` or `redis()`.',
+    'The proxy cannot decode a connection that is encrypted or compressed, or that uses HTTP/2 or WebSocket. It forwards such a connection without faults, and prints a warning.',
+    "The proxy of an SQL role declines TLS, so a driver that only prefers TLS continues in clear text. If the role's `url` has a TLS option such as `sslmode=require`, the proxy lets TLS pass through, and dtest cannot see the statements. If MariaDB's C connector fails with error 2026, turn off its verification of certificates for the test.",
+    "MySQL needs TLS for the first login of a user, so dtest makes that login itself for the user in the role's `url`. If your application logs in as another user and gets error 2061, log in as that user once in `setup`.",
+    'dtest finds the tables of an SQL statement in its text. It misses the effects of triggers and cascades, and the tables behind a view.',
+  ],
   variants,
   selection: {
     resolveVariant: resolveStatementFault,
@@ -79,6 +98,9 @@ export const duplicate: Nemesis = {
   name: 'duplicate',
   summary:
     'delivers HTTP requests from clients and other roles twice, and discards the first response',
+  details: [
+    "The requests of dtest's own clients are delivered twice too. Use this fault only if they are meant to be idempotent, because a correct system would otherwise apply them twice and fail the check.",
+  ],
   variants: ['request'],
   selection: { minorityVariants: ['request'] },
   requires: {

@@ -22,6 +22,7 @@ const required = {
 /** The type makes the compiler check that the list is complete. */
 const optional: Record<Exclude<keyof WorkloadDefinition, keyof typeof required>, Shape> = {
   summary: shapes.text,
+  details: { ...shapes.names, expected: 'an array of paragraphs' },
   reads: shapes.names,
   setup: shapes.names,
   generator: { ...shapes.function, expected: 'a function that returns a generator' },

@@ -1,6 +1,4 @@
 import { hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkers, sectionOf } from '../../checkers/index.ts';
@@ -9,6 +7,7 @@ import { createBundledModel } from '../../checkers/models/index.ts';
 import { sessions } from '../../checkers/sessions.ts';
 import { generatorsByModel } from '../../checkers/testing/generators.ts';
 import { randomHistory } from '../../checkers/testing/random-history.ts';
+import { violations } from '../../checkers/testing/violations.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
@@ -19,19 +18,11 @@ import { explain } from '../../reports/explanation/explain.ts';
 import { expectFaithful } from './testing/expect-faithful.ts';
 import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 
-/** The manual has a failing history for every checker. */
-const page = readFileSync(join(import.meta.dirname, '../../docs/reference/violations.md'), 'utf8');
-
 function readExample(section: string): OpEvent[] {
-  const [, lines = ''] =
-    new RegExp(`## ${section}\\n+\`\`\`jsonl\\n([^\`]*)`, 'u').exec(page) ?? [];
-  return lines
-    .trim()
-    .split('\n')
-    .map((line) => {
-      const { type, f, ...rest } = JSON.parse(line) as Record<string, unknown>;
-      return { value: null, phase: type, op: f, ...rest } as unknown as OpEvent;
-    });
+  return (violations[section]?.lines ?? []).map((line) => {
+    const { type, f, ...rest } = JSON.parse(line) as Record<string, unknown>;
+    return { value: null, phase: type, op: f, ...rest } as unknown as OpEvent;
+  });
 }
 
 /** Gives the events random times and nodes, and inserts faults at random places. */

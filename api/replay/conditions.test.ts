@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { decide } from '../../core/verdict/decision.ts';
-import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 import { type ReplayFacts, replayConditions } from './conditions.ts';
 
 const passed = { valid: 'valid', reason: '', interrupted: false, unsent: 0 } as const;
@@ -52,8 +51,7 @@ it('a larger budget is advised only if most runs have counted', () => {
   expect(explain(498)).not.toContain('--budget');
 });
 
-it('the manual and these tests cover every condition of a replay', () => {
+it('these tests cover every condition of a replay', () => {
   const ids = replayConditions.map(({ id }) => id);
-  expect(listDocumentedConditions('Replays')).toEqual(ids);
   expect([...new Set(cases.map(([id]) => id))]).toEqual(ids);
 });

@@ -13,8 +13,7 @@ import type { LostFault } from '../../runner/schedule/schedule.ts';
 import { workFinished } from '../../runner/verdict/shared-conditions.ts';
 import { type Confirmation, describeConfirmation, isConfirmed } from '../bugs/confirmation.ts';
 
-// A replay is valid if it meets every condition below. docs/verdicts.md has a row for each
-// `id`, and a test keeps the two in agreement.
+// A replay is valid if it meets every condition below.
 
 export interface RepetitionFacts {
   readonly valid: Validity;

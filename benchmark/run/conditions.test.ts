@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { decide } from '../../core/verdict/decision.ts';
 import { type RoundFacts, decideRound, roundConditions } from './conditions.ts';
-import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 import { createCrash } from '../../runner/testing/crashes.ts';
 
 const facts: RoundFacts = {
@@ -46,8 +45,4 @@ it.each(roundConditions)('a round is unknown without the evidence for $id', ({ i
 it.each(roundConditions)('a violation counts even without the evidence for $id', ({ id }) => {
   const history = { valid: 'invalid', reason: 'stale read' } as const;
   expect(decideRound({ ...facts, ...withoutEvidence[id], history })).toMatchObject(history);
-});
-
-it('the manual lists the conditions of a round', () => {
-  expect(listDocumentedConditions('Benchmark rounds')).toEqual(roundConditions.map(({ id }) => id));
 });

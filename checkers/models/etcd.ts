@@ -35,6 +35,7 @@ export function etcdModel(init: Json | undefined, name: string): Model<EtcdState
       exchanges:
         'request → response, as the robustness tests of etcd write them; all keys are one partition',
       initial: 'none: it starts empty',
+      advice: 'It does not check watch events.',
     },
     init: emptyStore,
     step,

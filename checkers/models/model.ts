@@ -134,6 +134,8 @@ export interface ModelUsage {
   readonly initial: string;
   /** The histories that a monitor decides in polynomial time; absent if all need a search. */
   readonly monitored?: string;
+  /** A sentence on when to choose this model. */
+  readonly advice?: string;
 }
 
 /** The name and the initial value of a registered model. */

@@ -24,6 +24,7 @@ export function ownedMutexModel(init: Json | undefined, name: string): Model<Hol
     usage: {
       exchanges: 'acquire; release, by the holder only',
       initial: 'the number of the process that holds it, free by default',
+      advice: 'It detects more violations than `mutex`.',
     },
     init: init === undefined || init === null ? null : parseHolder(init),
     step,

@@ -31,6 +31,8 @@ export function versionedRegisterModel(init: Json | undefined, name: string): Mo
       exchanges:
         'read → {"value": 7, "version": 2}, null when absent; write value; cas [version, value]; delete; get and put as read and write',
       initial: '{"value": 7, "version": 1}; absent, with version 0, by default',
+      advice:
+        'It suits the conditional writes of ZooKeeper and Consul, and dtest never selects it by itself.',
     },
     init: parseVersioned(init ?? null, 'the initial value'),
     step,

@@ -27,6 +27,7 @@ export function wholeSetModel(init: Json | undefined, name: string): Model<Sorte
       exchanges:
         'add element; remove element; contains element → [element, true or false]; read → list of all elements, in any order',
       initial: 'a list, empty by default',
+      advice: 'Use it if clients read the whole set. Otherwise `set` is faster.',
     },
     init: initial,
     step,

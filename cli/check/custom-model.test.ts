@@ -53,7 +53,7 @@ describe('dtest check --model FILE', () => {
   });
 
   it('matches the example in the documentation', () => {
-    const page = readFileSync(join(root, 'docs/reference/checkers.md'), 'utf8');
+    const page = readFileSync(join(root, 'docs/guarantees.md'), 'utf8');
     expect(page).toContain(readFileSync(join(examples, 'seats.ts'), 'utf8').trim());
   });
 });

@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { formats } from '../../histories/formats/index.ts';
 import { checkFiles } from './check-files.ts';
 import { checkFlagsFor } from '../testing/check-flags-for.ts';
 import { inProcess } from '../testing/in-process.ts';
@@ -42,11 +41,6 @@ it('docs/tutorials/check-a-history.md shows the output of its commands', async (
     const { stdout } = await inProcess(directory, command.split(' '));
     expect(timeless(stdout)).toBe(timeless(shown));
   }
-});
-
-it('docs/reference/history-formats.md has a section for every format', () => {
-  const reference = readPage('reference/history-formats.md');
-  for (const name of Object.keys(formats)) expect(reference).toContain(`\n### ${name}\n`);
 });
 
 it('docs/check.md shows the verdicts of its ambiguous histories', async () => {

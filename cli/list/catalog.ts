@@ -1,5 +1,6 @@
 import { formats } from '../../histories/formats/index.ts';
-import { type CheckerEntry, checkers } from '../../checkers/index.ts';
+import { type CheckerEntry, checkers, sectionOf } from '../../checkers/index.ts';
+import { checkerUsage } from '../../checkers/usage.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import { formatDefault } from '../../core/options/settings.ts';
@@ -58,9 +59,16 @@ export const listers: Readonly<Record<string, () => Promise<Entry[]> | Entry[]>>
       more: [
         `operations: ${operations.join(', ')}`,
         ...(usage === undefined ? [] : [usage.exchanges, `--init: ${usage.initial}`]),
+        ...(usage?.monitored === undefined ? [] : [`checked without a search: ${usage.monitored}`]),
+        ...(usage?.advice === undefined ? [] : [usage.advice]),
       ],
     })),
-  formats: () => Object.values(formats).map(({ name, summary }) => ({ name, summary, more: [] })),
+  formats: () =>
+    Object.values(formats).map(({ name, summary, details = [] }) => ({
+      name,
+      summary,
+      more: details,
+    })),
   reports: () => Object.values(reporters).map(({ name, summary }) => ({ name, summary, more: [] })),
   worlds: listWorlds,
 };
@@ -143,7 +151,7 @@ function describeWorkload(
   workload: Workload,
   candidates: readonly System[] = Object.values(systems),
 ): Entry {
-  const { name, summary, operations, dialect } = workload;
+  const { name, summary, operations, dialect, details = [] } = workload;
   const supported = candidates
     .filter((each) => supportsWorkload(each, workload))
     .map((each) => each.name);
@@ -153,12 +161,24 @@ function describeWorkload(
     summary,
     operations,
     systems: supported,
-    more: [`operations: ${operations.join(', ')}`, `systems: ${supported.join(', ') || 'none'}`],
+    more: [
+      `operations: ${operations.join(', ')}`,
+      `systems: ${supported.join(', ') || 'none'}`,
+      ...details,
+    ],
   };
 }
 
 function describeFault(nemesis: Nemesis): Entry {
-  const { name, summary, variants, requires, effects } = nemesis;
+  const {
+    name,
+    summary,
+    variants,
+    variantSummaries = {},
+    details = [],
+    requires,
+    effects,
+  } = nemesis;
   const group = findFaultGroup(name);
   const aliases = listFaultAliases(name);
   return {
@@ -171,22 +191,30 @@ function describeFault(nemesis: Nemesis): Entry {
     prerequisites: requires?.prerequisites ?? null,
     more: [
       `variants: ${variants.map((variant) => `${name}:${variant}`).join(', ')}`,
+      ...Object.entries(variantSummaries).map(([variant, text]) => `${name}:${variant}: ${text}`),
       ...aliases.map((alias) => `alias: ${alias} (${faultAliases[alias]?.join(' or ') ?? name})`),
       ...groupMechanisms(nemesis).map(({ worlds, means }) => `${worlds.join(', ')}: ${means}`),
       ...(requires?.prerequisites === undefined ? [] : [`requires ${requires.prerequisites}`]),
       ...(effects?.violatesAssumption === undefined
         ? []
         : ['not included in --nemesis all: systems may assume that it never happens']),
+      ...details,
     ],
   };
 }
 
-function describeChecker({ name, summary, cost }: CheckerEntry): Entry {
+function describeChecker(checker: CheckerEntry): Entry {
+  const { name, summary, cost } = checker;
+  const { details = [], unlikeJepsen = [] } = checkerUsage[sectionOf(checker)] ?? {};
   const options = Object.entries(checkerOptions)
     .filter(([, option]) => option.checkers.includes(name))
     .map(([flag]) => `--${flag}`);
   if (modelledCheckers.has(name)) options.unshift('--model');
-  const more = options.length === 0 ? [] : [`options: ${options.join(', ')}`];
+  const more = [
+    ...details,
+    ...unlikeJepsen.map((text) => `unlike in Jepsen: ${text}`),
+    ...(options.length === 0 ? [] : [`options: ${options.join(', ')}`]),
+  ];
   return { name, summary, cost, options, more };
 }
 

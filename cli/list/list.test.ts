@@ -43,6 +43,15 @@ describe('dtest list', () => {
     expect(kill?.more.join()).toContain('kill:leader');
   });
 
+  it.each([
+    ['checkers', 'bank', '`transfer` takes'],
+    ['faults', 'ambush', 'ambush:late-votes: a candidate is cut off'],
+    ['workloads', 'kafka', 'The logs must be empty'],
+    ['formats', 'csv', 'an empty cell is null'],
+  ])('says how to use an entry of %s', async (kind, name, usage) => {
+    expect((await list(kind, name)).text.replaceAll(/\s+/g, ' ')).toContain(usage);
+  });
+
   it('lists the planted bugs of one system', async () => {
     const { bugs = [] } = (await list('bugs', 'raft')).json;
     expect(bugs).toHaveLength(systems.raft?.bugs?.length ?? -1);

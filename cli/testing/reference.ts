@@ -1,4 +1,5 @@
 import type { Interfaces } from '@oclif/core';
+import { fence, formatList, formatTerms } from '../../scripts/docs/markdown.ts';
 import { commands } from '../commands.ts';
 import { formatUsage, groupByTopic } from '../shared/help.ts';
 
@@ -26,9 +27,8 @@ export function formatCliReference(): string {
       'Every command accepts `--json`, which prints the result as JSON on standard output. ' +
       'A duration needs a unit: `500ms`, `30s`, `2m` or `1h`. ' +
       'See [Configuration](configuration.md) for `dtest.config.ts` and environment variables.',
-    formatTable(
-      ['Command', 'Description'],
-      all.map(([name, { summary }]) => [`[${name}](#dtest-${name})`, toMarkdown(summary)]),
+    formatList(
+      all.map(([name, { summary }]) => `[${name}](#dtest-${name}): ${toMarkdown(summary)}`),
     ),
     ...all.flatMap(([name, command]) => formatCommand(name, command)),
   ].join('\n\n');
@@ -37,8 +37,8 @@ export function formatCliReference(): string {
 function formatCommand(id: string, command: DocumentedCommand): string[] {
   const { summary, description = '', args, strict, examples } = command;
   const flagsByHome = Map.groupBy(listVisibleFlags(command), (flag) => findHome(flag) ?? id);
-  const argumentRows = Object.entries(args).map(([name, argument]) => [
-    `\`${name.toUpperCase()}\``,
+  const argumentTerms = Object.entries(args).map(([name, argument]): [string, string] => [
+    name.toUpperCase(),
     formatHelp(argument.description, argument.default),
   ]);
   const exampleLines = examples.map((example) =>
@@ -49,13 +49,11 @@ function formatCommand(id: string, command: DocumentedCommand): string[] {
     toMarkdown(summary),
     fence('text', [`dtest ${formatUsage({ id, args, strict })}`]),
     toMarkdown(description),
-    formatTable(['Argument', 'Description'], argumentRows),
-    ...groupByTopic(flagsByHome.get(id) ?? []).map(([topic, group]) =>
-      formatTable(
-        [topic === '' ? 'Flag' : `${topic} flag`, 'Description'],
-        group.map((flag) => [formatLabel(flag), describeFlag(flag)]),
-      ),
-    ),
+    formatTerms(argumentTerms),
+    ...groupByTopic(flagsByHome.get(id) ?? []).flatMap(([topic, group]) => [
+      topic === '' ? '**Flags**' : `**${topic} flags**`,
+      formatList(group.map((flag) => `${formatLabel(flag)}: ${describeFlag(flag)}`)),
+    ]),
     ...[...flagsByHome]
       .filter(([home]) => home !== id)
       .map(
@@ -111,20 +109,4 @@ function toMarkdown(text: string): string {
     /`[^`]*`|--[a-z][a-z-]*|'[^' ]*[<>][^' ]*'|\[[^\]]*\]|\w+:\/\/[\w:]*/g,
     (match) => (match.startsWith('`') ? match : `\`${match}\``),
   );
-}
-
-/** Formats a Markdown table, or an empty string if there are no rows. */
-export function formatTable(
-  columns: readonly string[],
-  rows: readonly (readonly string[])[],
-): string {
-  if (rows.length === 0) return '';
-  return [columns, columns.map(() => '---'), ...rows]
-    .map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`)
-    .join('\n');
-}
-
-/** Wraps lines in a Markdown code block. */
-export function fence(language: string, lines: readonly string[]): string {
-  return ['```' + language, ...lines, '```'].join('\n');
 }

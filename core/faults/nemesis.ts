@@ -119,6 +119,10 @@ export interface Nemesis {
   readonly summary: string;
   /** Seeds choose among them by position. */
   readonly variants: readonly string[];
+  /** What each variant does, for `dtest list`. */
+  readonly variantSummaries?: Readonly<Record<string, string>>;
+  /** Further paragraphs for `dtest list`. */
+  readonly details?: readonly string[];
   readonly selection?: FaultSelection;
   readonly requires?: FaultRequirements;
   readonly effects?: FaultEffects;

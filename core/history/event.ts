@@ -82,10 +82,12 @@ export interface OpEvent {
   readonly index: number;
   readonly timeNs: number;
   readonly dueNs?: number;
+  /** A logical client. Its number is never used again after an `info` completion. */
   readonly process: number;
   readonly phase: 'invoke' | 'ok' | 'fail' | 'info';
   readonly op: OpName;
   readonly key?: Key;
+  /** The argument, or on `ok` the result. A cas has `[from, to]`. */
   readonly value: Json;
   /** Set for `fail` and `info`, if the history records it. */
   readonly reason?: Reason;

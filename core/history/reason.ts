@@ -1,22 +1,18 @@
-/**
- * Why an operation did not end as `ok`.
- * - `mismatch`: the object rejected it because of its state: a cas that expected another value, a
- *   dequeue from an empty queue, a lock that is held.
- * - `refused`: the system or its client rejected the request: no leader, overload, read-only mode,
- *   an unknown command.
- * - `unreachable`: there was no connection, so the request was never sent.
- * - `timeout`: no response arrived in time.
- * - `disconnected`: the connection was lost before a response arrived.
- * - `unclear`: the response does not state the outcome, or was not understood.
- * - `data-loss`: the client reported that stored data is gone for good.
- */
+/** Why an operation did not end as `ok`. */
 export const reasons = [
+  /** The object rejected it because of its state: a cas expected another value, a queue was empty, or a lock was held. */
   'mismatch',
+  /** The system or its client rejected the request: no leader, overload, read-only mode, an unknown command. */
   'refused',
+  /** There was no connection, so the request was never sent. */
   'unreachable',
+  /** No response arrived in time. */
   'timeout',
+  /** The connection was lost before a response arrived. */
   'disconnected',
+  /** The response does not state the outcome, or was not understood. */
   'unclear',
+  /** The client reported that stored data is gone for good. */
   'data-loss',
 ] as const;
 

@@ -1,6 +1,6 @@
 import type { Validity } from '../verdict/verdict.ts';
 
-/** The result of `dtest compare`, as printed by `--json` (docs/schema/compare.json). */
+/** The result of `dtest compare`, as printed by `--json`. */
 export interface Comparison {
   readonly schema: 2;
   readonly kind: 'benches' | 'runs';

@@ -324,9 +324,11 @@ export interface RunWarning {
 
 /** The result of a run, as saved in `results.json`. */
 export interface Results {
+  /** `valid`, `invalid` or `unknown`. */
   readonly valid: Validity;
   /** One sentence: the reason for the verdict. */
   readonly reason: string;
+  /** The result of each checker, in `parts`. */
   readonly verdict: Verdict;
   /** The violation that `reason` describes. Present if a saved run is invalid. */
   readonly witness?: Witness;
@@ -334,15 +336,19 @@ export interface Results {
   readonly causes?: readonly Cause[];
   /** What decides which bug files apply. Absent without a violation or a doubt, and if not recorded. */
   readonly exposure?: Exposure;
+  /** For each kind of fault, how many were injected and how many had an effect. */
   readonly faults: readonly FaultEffect[];
-  /** Absent if not recorded. */
+  /** What the run has exercised, and what it has not tried. Absent if not recorded. */
   readonly exercised?: Exercised;
   /** Everything that looked wrong, with violations first. Absent if there is nothing. */
   readonly findings?: readonly RunFinding[];
   /** Handled errors in the logs, and the excused findings as text. Absent if there are none. */
   readonly warnings?: readonly RunWarning[];
+  /** The counts, the throughput and the latencies of the operations. */
   readonly stats: RunStats;
+  /** Each threshold, and whether the run met it. */
   readonly thresholds: readonly ThresholdResult[];
+  /** The exit code of the run. */
   readonly exitCode: number;
   /** The run was killed or failed before its verdict, and `report` derived this from its history. */
   readonly isAborted?: true;

@@ -3,36 +3,62 @@ import type { FileDamage } from '../simulation/file-damage.ts';
 
 /** What a simulated machine or its program has done. */
 export const machineEventKinds = [
+  /** A process starts. */
   'start',
+  /** A process ends by itself. */
   'exit',
+  /** dtest ends a process. */
   'kill',
+  /** A node loses power. */
   'power',
+  /** What a power loss or a fault has done to a file. */
   'damage',
+  /** Any other fault on the node, such as a pause, a jump of its clock or a failed call. */
   'machine',
+  /** Where threads were blocked when dtest gave up waiting. */
   'stack',
+  /** A line that the node has logged. */
   'log',
+  /** One end of a connection between nodes is closed, reset or refused, or times out. */
   'close',
+  /** A node opens, creates, resizes, renames or removes a data file. */
   'file',
+  /** A node writes to a data file. */
   'write',
+  /** A node reads a data file. */
   'read',
+  /** A sync has made durable what was written before it began. */
   'sync',
 ] as const;
 
 export type MachineEventKind = (typeof machineEventKinds)[number];
 
 export const timelineKinds = [
+  /** The failure. If it has no time of its own, it is at the end of the history. */
   'violation',
+  /** The recording has reached a limit, and leaves something out. */
   'omitted',
+  /** A planned fault begins or is healed. */
   'fault',
+  /** A node's reported status has changed. */
   'status',
+  /** A client sends an operation. */
   'invoke',
+  /** An operation has succeeded. */
   'ok',
+  /** An operation has definitely failed. */
   'fail',
+  /** An operation has ended with an unknown outcome. */
   'info',
+  /** A node sends data to another node. */
   'send',
+  /** A node sends data that never arrives. */
   'lost',
+  /** A message waits for a retransmission or an ambush, and blocks the later messages on its connection. */
   'held',
+  /** The first bytes of a message reach its socket before the rest. */
   'part',
+  /** A message reaches its socket. The program may read it only later. */
   'receive',
   ...machineEventKinds,
 ] as const;

@@ -2,12 +2,13 @@ import type { Validity } from './verdict.ts';
 
 /** The exit codes of the CLI. Scripts and CI jobs depend on them. */
 export const exitCodes = {
+  /** `VALID`: the system kept its guarantee. */
   valid: 0,
-  /** The system violated its guarantee. */
+  /** `INVALID`: the system violated its guarantee. */
   invalid: 1,
-  /** The checker gave up, or the run proved nothing. */
+  /** `UNKNOWN`: the checker gave up, or the test proved too little. */
   unknown: 2,
-  /** Valid, but a threshold or a gate was missed. */
+  /** `VALID`, but a threshold or a gate was missed. */
   thresholdMissed: 3,
   /** Bad arguments or unreadable input. */
   badInput: 254,

@@ -16,6 +16,8 @@ export interface Workload {
   readonly name: string;
   /** One sentence for `dtest list`. */
   readonly summary: string;
+  /** Further paragraphs for `dtest list`. */
+  readonly details?: readonly string[];
   /** The operations that a system must support. */
   readonly operations: readonly OpName[];
   /** Operations that a system may lack, and the options of the weaker guarantee that is then checked. */

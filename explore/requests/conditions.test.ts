@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { decide } from '../../core/verdict/decision.ts';
-import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
 import { type ListFacts, listConditions } from './conditions.ts';
 
@@ -51,8 +50,7 @@ it.each(cases)('a list without the evidence for %s is %s', (id, expected, change
   expect([valid, unmet[0]?.id]).toEqual([expected, id]);
 });
 
-it('every condition has a case above, and a row in the manual', () => {
+it('every condition has a case above', () => {
   const ids = listConditions.map(({ id }) => id);
   expect([...new Set(cases.map(([id]) => id))]).toEqual(ids);
-  expect(listDocumentedConditions('Lists of requests')).toEqual(ids);
 });

@@ -21,7 +21,7 @@ export interface ListFacts extends SearchFacts {
   readonly unfinished: readonly string[];
 }
 
-/** In order of precedence for the headline. docs/verdicts.md has a row for each. */
+/** In order of precedence for the headline. */
 export const listConditions: readonly Condition<ListFacts>[] = [
   searchFinished,
   requireEvidence('restore-was-confirmed', ({ unrestored }) =>

@@ -20,6 +20,9 @@ export const csv: HistoryFormat = {
   name: 'csv',
   summary:
     'a table with a header row and commas, semicolons or tabs: one operation or event per row',
+  details: [
+    'A cell may contain a number, a boolean, JSON or a string, and an empty cell is null. dtest rejects a number that a spreadsheet has rounded, such as `1.77E+18`.',
+  ],
   hasRecords: true,
   async load() {
     ({ parse } = await import('csv-parse/sync'));

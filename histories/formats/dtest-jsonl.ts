@@ -10,6 +10,9 @@ import { createProcessOrder } from '../events/process-order.ts';
 export const dtestJsonl: HistoryFormat = {
   name: 'dtest-jsonl',
   summary: "dtest's history.jsonl: one event per line with index, timeNs, process and phase",
+  details: [
+    'dtest guesses nothing in this format, so it checks the result of a `delete` only if that is labelled with its meaning, as in `{"existed": true}`.',
+  ],
   *read(chunks, options) {
     const assertProcessOrder = createProcessOrder();
     let last = -1;

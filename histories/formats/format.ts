@@ -6,6 +6,8 @@ export interface HistoryFormat {
   readonly name: string;
   /** One sentence for help texts. */
   readonly summary: string;
+  /** What else a user must know to write the format. */
+  readonly details?: readonly string[];
   /** Whether the order of events of different processes is arbitrary. Default: false. */
   readonly lacksRealTime?: boolean;
   /** Whether `read` applies a mapping function to the records. */

@@ -9,6 +9,9 @@ import type { HistoryRecord } from '../record.ts';
 export const jsonl: HistoryFormat = {
   name: 'jsonl',
   summary: 'one JSON object per line with process, type, f, value, and optional key and time (ns)',
+  details: [
+    "The fields may have other names, and a record may be a whole operation. This includes Porcupine's operations and events.",
+  ],
   hasRecords: true,
   read: (chunks, options) => convertRecords(readJsonRecords(chunks, options), options),
 };
@@ -16,7 +19,8 @@ export const jsonl: HistoryFormat = {
 /** The same objects in an array, as elle-cli reads them, or pretty-printed one after another. */
 export const jepsenJson: HistoryFormat = {
   name: 'jepsen-json',
-  summary: 'the same objects in a JSON array, or one after another over several lines',
+  summary: 'the objects of jsonl in a JSON array, or one after another over several lines',
+  details: ['The history may also be a field of an enclosing object.'],
   hasRecords: true,
   read: (chunks, options) => jsonl.read(chunks, options),
 };

@@ -12,6 +12,9 @@ export const jepsenEdn: HistoryFormat = {
   name: 'jepsen-edn',
   summary:
     'EDN maps with :process, :type, :f and :value, in one vector or list or one after another',
+  details: [
+    'Keywords become strings, sets become sorted lists, and events of the process `:nemesis` become faults.',
+  ],
   hasRecords: true,
   read: (chunks, options) => convertRecords(ednRecords(chunks, options), options),
 };

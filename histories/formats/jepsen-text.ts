@@ -17,6 +17,7 @@ export const jepsenText: HistoryFormat = {
   name: 'jepsen-text',
   hasRecords: true,
   summary: "Jepsen's history.txt: tab-separated process, :type, :f, value and optional error",
+  details: ['It does not mark final reads, so prefer `history.edn` if you have it.'],
   read: (chunks, options) => {
     let mayContinue = false;
     const readColumns: ColumnReader = (line, where, complete) => {

@@ -21,6 +21,9 @@ const abortedId = '-1';
 export const plumeTxt: HistoryFormat = {
   name: 'plume-txt',
   summary: 'lines "r(KEY,VALUE,SESSION,TRANSACTION)" and "w(…)", as Plume and PolySI read them',
+  details: [
+    'Transaction `-1` marks the writes of aborted transactions. A read of 0 is a read of the initial value, unless a transaction writes 0 to that key.',
+  ],
   lacksRealTime: true,
   *read(chunks, { file }) {
     const sessions = parseSessions(chunks, file);

@@ -21,6 +21,7 @@ export const sessionTxt: HistoryFormat = {
   name: 'session-txt',
   summary:
     'lines "r KEY VALUE" and "w KEY VALUE", "-----" between transactions, "=====" between sessions',
+  details: ['A read of any value that was not written to its key is a read of the initial value.'],
   lacksRealTime: true,
   *read(chunks, { file }) {
     const sessions = parseSessions(chunks, file);

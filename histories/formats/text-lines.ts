@@ -11,6 +11,9 @@ import type { HistoryRecord } from '../record.ts';
 export const textLines: HistoryFormat = {
   name: 'lines',
   summary: 'any text with one record per line, split into name=value fields and other words',
+  details: [
+    'It is meant for a mapping function, which gets `client=3 put(a, 5)` as `{"client": 3, "words": ["put", "a", 5]}`.',
+  ],
   hasRecords: true,
   read: (chunks, options) => convertRecords(readLines(chunks, options), options),
 };

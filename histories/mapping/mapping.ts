@@ -3,22 +3,39 @@ import type { TimeUnit } from './times.ts';
 
 /** The meanings that a field of a record can have. */
 export const roles = [
+  /** The client. */
   'process',
+  /** `invoke`, `ok`, `fail`, `info` or `return`. */
   'type',
+  /** Matches a completion with its invocation, in place of the process. */
   'id',
+  /** The name of the operation, such as `read`. */
   'operation',
+  /** The object. */
   'key',
+  /** The value that is written. */
   'input',
+  /** The old value of a `cas`, if `input` is not `[from, to]`. */
   'expected',
+  /** The new value of such a `cas`. */
   'replacement',
+  /** The value that is returned. */
   'output',
+  /** `ok`, `fail` (certainly no effect), `info` (indeterminate) or `not-found`. */
   'outcome',
+  /** An error, which makes the outcome `info` unless it means "no such key" or a mismatch. */
   'error',
+  /** When a whole operation began: a number, a number with a unit, a date or a time of day. */
   'start',
+  /** When a whole operation ended. If it is missing, the operation is indeterminate. */
   'end',
+  /** How long a whole operation took. */
   'duration',
+  /** When an event happened. */
   'time',
+  /** The position of an event in the history. */
   'index',
+  /** The node that the client contacted. */
   'node',
 ] as const;
 

@@ -16,7 +16,7 @@ interface StricterRule {
   readonly note: string;
 }
 
-/** docs/reference/checkers.md lists these rules under "Differences from Jepsen and Maelstrom". */
+/** checkers/usage.ts lists these rules for the manual, as `unlikeJepsen`. */
 const stricterRules: readonly StricterRule[] = [
   {
     applies: ({ verdict }) => hasFinding(verdict, 'set-full', 'duplicated'),

@@ -15,7 +15,7 @@ export interface Threshold {
   readonly limit: number;
 }
 
-const latencyFigures = new Map<string, LatencyFigure>([
+export const latencyFigures = new Map<string, LatencyFigure>([
   ['p50', 'p50'],
   ['p90', 'p90'],
   ['p99', 'p99'],
@@ -25,7 +25,7 @@ const latencyFigures = new Map<string, LatencyFigure>([
 ]);
 
 /** With fewer operations, a percentile is just the maximum, and says nothing about the rarer slow ones. */
-const minOperationsByFigure: Readonly<Partial<Record<LatencyFigure, number>>> = {
+export const minOperationsByFigure: Readonly<Partial<Record<LatencyFigure, number>>> = {
   p90: 10,
   p99: 100,
   p999: 1000,

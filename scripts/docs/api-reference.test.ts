@@ -1,7 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { formatPage } from './format-page.ts';
+import { expectGenerated } from './testing/expect-generated.ts';
 import { formatApiReference } from './api-reference.ts';
 import { type ApiItem, readPublicApi } from './public-api.ts';
 
@@ -12,12 +11,8 @@ beforeAll(() => {
   items = readPublicApi(root);
 });
 
-it('docs/reference/api.md matches the exports of index.ts (npm run docs rewrites it)', async () => {
-  const path = join(root, 'docs/reference/api.md');
-  const page = await formatPage(formatApiReference(items));
-  if (process.env.DTEST_UPDATE === undefined) expect(readFileSync(path, 'utf8')).toBe(page);
-  else writeFileSync(path, page);
-});
+it('docs/reference/api.md matches the exports of index.ts (npm run docs rewrites it)', () =>
+  expectGenerated('docs/reference/api.md', formatApiReference(items)));
 
 it('every export has a TSDoc comment', () => {
   expect(items.filter(({ comment }) => comment === '').map(({ name }) => name)).toEqual([]);

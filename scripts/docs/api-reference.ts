@@ -1,4 +1,5 @@
 // Generates docs/reference/api.md. `npm run docs` writes the page through api-reference.test.ts.
+// cspell:ignore resultsjson
 import { isDeepStrictEqual } from 'node:util';
 import { checkerOptions } from '../../histories/check/checker-options.ts';
 import { checkOptions } from '../../api/check/options.ts';
@@ -15,7 +16,8 @@ import { campaignOptions } from '../../campaign/options.ts';
 import { workerOptions } from '../../campaign/queue/worker-options.ts';
 import { exploreOptions } from '../../explore/options.ts';
 import { commands } from '../../cli/commands.ts';
-import { fence, formatHelp } from '../../cli/testing/reference.ts';
+import { formatHelp } from '../../cli/testing/reference.ts';
+import { fence } from './markdown.ts';
 import type { ApiItem, Field } from './public-api.ts';
 
 /** The sections of the page. An export belongs to the first section that matches its file. */
@@ -61,6 +63,14 @@ const optionTables: Readonly<Record<string, Options>> = {
   CompareOptions: compareOptions,
 };
 
+/** By type of saved data, the page or the schema that has its fields. */
+const savedTypes: Readonly<Record<string, string>> = {
+  Results: '[Output files](files.md#resultsjson)',
+  Plan: '[The schema of a run](../schema/run.json)',
+  Comparison: '[Its schema](../schema/compare.json)',
+  Exploration: '[Its schema](../schema/exploration.json)',
+};
+
 /** Fewer shared fields are quicker to read in place than behind a link. */
 const minLinkedFields = 3;
 
@@ -103,6 +113,9 @@ function formatHeading({ kind, name }: ApiItem): string {
 }
 
 function formatItem(item: ApiItem, items: readonly ApiItem[]): string[] {
+  const page = savedTypes[item.name];
+  if (page !== undefined)
+    return [`### ${formatHeading(item)}`, `${formatComment(item.comment)} ${page} has the fields.`];
   const options = optionTables[item.name] ?? {};
   const command = item.name.replace(/Options$/, '').toLowerCase();
   const bases = findBases(item, items);
@@ -182,14 +195,11 @@ function findHome(field: Field, items: readonly ApiItem[]): ApiItem | undefined 
   return owners.find(({ name }) => name === field.declaredIn) ?? owners[0];
 }
 
-/** Lists options by their type. The CLI reference has their descriptions. */
+/** Names the options that the CLI reference describes. */
 function formatFlagOptions(command: string, fields: readonly Field[]): string[] {
   if (fields.length === 0) return [];
   return [
-    `[\`dtest ${command}\`](cli.md#dtest-${command}) describes these options:`,
-    formatByType(fields)
-      .map((group) => `- ${group}`)
-      .join('\n'),
+    `As the flags of [\`dtest ${command}\`](cli.md#dtest-${command}): ${formatNames(fields)}.`,
   ];
 }
 

@@ -1,7 +1,8 @@
-// Derives the manual's tables of supported faults from the rules by which dtest refuses a fault.
+// Derives the manual's lists of supported faults from the rules by which dtest refuses a fault.
 import type { WorldName } from '../../core/cluster/cluster.ts';
 import { type Nemesis, isAvailableIn } from '../../core/faults/nemesis.ts';
 import type { System } from '../../core/system/system.ts';
+import { codes } from './markdown.ts';
 import { raft } from '../../systems/bundled/raft.ts';
 import { whySimulatedFaultUnsupported } from '../../worlds/simulator/go/support.ts';
 
@@ -17,24 +18,21 @@ const program: System = {
   driver: { ...raft.driver, reportsLeader: true },
 };
 
-/** The columns of the tables. */
 export const stages: readonly Stage[] = [
-  createSimulatedStage('`sim`: protocols', raft),
-  createSimulatedStage('`sim`: programs', program),
+  createSimulatedStage('simulated protocols', raft),
+  createSimulatedStage('simulated programs', program),
   ...(['local', 'docker', 'kubernetes', 'existing'] as const).map(createRealStage),
 ];
 
-const maxNamedExceptions = 3;
-
-/** Returns a cell for each stage, which says whether it has these variants of a fault. */
-export function formatSupport(nemesis: Nemesis, variants = nemesis.variants): string[] {
-  return stages.map(({ supports }) => {
-    const missing = variants.filter((variant) => !supports(nemesis, variant));
-    if (missing.length === 0) return '✓';
-    if (missing.length === variants.length) return '';
-    if (missing.length > maxNamedExceptions) return 'some variants';
-    return `✓ except ${missing.map((variant) => `\`${variant}\``).join(', ')}`;
-  });
+/** Names a stage, with those of the variants that it lacks. Returns undefined if it has none of them. */
+export function formatSupport(
+  { title, supports }: Stage,
+  nemesis: Nemesis,
+  variants: readonly string[],
+): string | undefined {
+  const missing = variants.filter((variant) => !supports(nemesis, variant));
+  if (missing.length === variants.length) return undefined;
+  return missing.length === 0 ? title : `${title} (except ${codes(missing)})`;
 }
 
 function createSimulatedStage(title: string, system: System): Stage {

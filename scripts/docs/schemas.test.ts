@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { type SchemaGenerator, createGenerator } from 'ts-json-schema-generator';
 import { beforeAll, expect, it } from 'vitest';
 import { formatPage } from './format-page.ts';
+import { formatList, joinPage } from './markdown.ts';
+import { expectGenerated } from './testing/expect-generated.ts';
 
 const root = join(import.meta.dirname, '../..');
 const directory = join(root, 'docs/schema');
@@ -41,4 +43,15 @@ it.each(Object.entries(types))('%s is that of %s (npm run docs writes it)', asyn
   const text = JSON.stringify(generator.createSchema(type));
   if (process.env.DTEST_UPDATE !== undefined) writeFileSync(path, await formatPage(text, name));
   expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(JSON.parse(text));
+});
+
+it('docs/schema/README.md lists the schemas (npm run docs rewrites it)', () => {
+  const items = Object.entries(types).map(
+    ([name, type]) => `[${name}](${name}): ${generator.createSchema(type).description ?? ''}`,
+  );
+  const page = joinPage('JSON schemas', 'scripts/docs/schema-types.ts', [
+    "These JSON Schemas (draft 7) describe dtest's machine-readable output. Objects whose fields depend on the test, such as `facts` and `details`, are left open. The field `schema` of the output is the [version of its format](../../CHANGELOG.md#compatibility), which is now 2.",
+    formatList(items),
+  ]);
+  return expectGenerated('docs/schema/README.md', page);
 });

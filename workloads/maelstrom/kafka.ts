@@ -23,6 +23,10 @@ export const kafka: Workload = {
   name: 'kafka',
   summary:
     'logs of messages with offsets, checked for messages that are lost, changed or out of order',
+  details: [
+    'The logs must be empty at the start. `send` gets the log as `key` and the message as `value`, and returns its offset. `poll` gets the first wanted offset of each log, as in `{"0": 7}`, and returns offsets and messages by log, as in `{"0": [[7, 41], [8, 45]]}`.',
+    '`commit_offsets` gets the last processed offset of each log. `list_committed_offsets` gets an array of logs, and returns the committed offset of each log that has one.',
+  ],
   operations: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'],
   dialect: 'any',
   defaultFaults: ['partition', 'pause'],

@@ -2,7 +2,7 @@ import { chooseWorld } from '../../../api/worlds/worlds.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { measuredFile, noRuns, readMeasured, addRun, writeMeasured } from './measured.ts';
-import { writePage } from './page.ts';
+import { writePages } from './page.ts';
 import { type Trial, trials } from './trials.ts';
 import { planTrial, runTrial } from './try.ts';
 
@@ -63,7 +63,7 @@ for (const { name, commandLine } of tries === 0 ? [] : wanted) {
 }
 await Promise.all(Array.from({ length: lanes }, runWorker));
 const measured = readMeasured(counts);
-await writePage(measured);
+await writePages(measured);
 const isWrong = ({ commandLine, expected, isOpen }: Trial): boolean => {
   if (isOpen === true) return false;
   const { runs, invalid } = measured[commandLine] ?? noRuns;

@@ -24,6 +24,6 @@ export const soaks: Readonly<Record<string, string>> = {
  * explanation.
  */
 export const knownToFail: Readonly<Record<string, string>> = {
-  zookeeper: '../../systems/databases/README.md#lost-commits-after-an-election',
-  nats: '../../systems/databases/README.md#lost-messages-under-kills-and-pauses',
+  zookeeper: '../../../systems/databases/README.md#lost-commits-after-an-election',
+  nats: '../../../systems/databases/README.md#lost-messages-under-kills-and-pauses',
 };

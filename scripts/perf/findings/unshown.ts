@@ -24,7 +24,7 @@ export const unshownFindings: readonly UnshownFinding[] = [
     product: 'etcd 3.4',
     summary: 'Watches repeat or lose events around compactions and snapshots.',
     source: 'https://github.com/etcd-io/etcd/issues/15271',
-    why: 'Runs this short reach neither. [The simulator finds](../evidence.md#published-bugs) a watch that goes back in etcd 3.5.4.',
+    why: 'Runs this short reach neither. [The simulator finds](../../../docs/evidence.md#published-bugs) a watch that goes back in etcd 3.5.4.',
     run: 'watch --system etcd --nodes 3 --rate 50 --nemesis kill,pause --nemesis-interval 3s --time 12s',
   },
   {
@@ -32,7 +32,7 @@ export const unshownFindings: readonly UnshownFinding[] = [
     product: 'etcd 3.4',
     summary: 'A linearizable read is stale after a pause of the leader.',
     source: 'https://github.com/etcd-io/etcd/issues/20418',
-    why: 'It needs a rare schedule, which [the simulator finds](../evidence.md#published-bugs).',
+    why: 'It needs a rare schedule, which [the simulator finds](../../../docs/evidence.md#published-bugs).',
     run: 'register --system etcd --nodes 3 --rate 100 --nemesis pause:leader --nemesis-interval 2s --time 15s',
   },
   {
