@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
@@ -6,6 +6,11 @@ import { dirname, join } from 'node:path';
  * the package.
  */
 export const packageRoot = dirname(import.meta.dirname);
+
+/** The directory that has dtest's `bin/` and `docs/`: the checkout, or the parent of the package's `dist/`. */
+export const installation: string = existsSync(join(packageRoot, 'bin'))
+  ? packageRoot
+  : dirname(packageRoot);
 
 export interface PackageJson {
   readonly name: string;

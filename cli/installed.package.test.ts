@@ -1,6 +1,8 @@
 import {
   chmodSync,
   cpSync,
+  existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -8,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startTestRedis } from '../campaign/queue/testing/redis.ts';
@@ -76,14 +78,14 @@ describe('installed from the tarball', () => {
     await install(directory, tarball);
   });
 
-  it('dtest is three packages without install scripts, and less than 55 MB', async () => {
+  it('dtest is three packages without install scripts, and less than 60 MB', async () => {
     const lockfile = readFileSync(join(directory, 'node_modules/.package-lock.json'), 'utf8');
     const { packages } = JSON.parse(lockfile) as Lockfile;
     expect(Object.keys(packages).length).toBe(3);
     expect(Object.values(packages).filter((each) => each.hasInstallScript === true)).toEqual([]);
     const { stdout } = await execa('du', ['-sk', join(directory, 'node_modules')]);
-    // The canvas binary takes 35 MB. dtest's own code is not minified, so that stack traces are readable.
-    expect(Number.parseInt(stdout, 10)).toBeLessThan(55_000);
+    // The canvas binary takes 35 MB, and the manual 3 MB. dtest's own code is not minified, so that stack traces are readable.
+    expect(Number.parseInt(stdout, 10)).toBeLessThan(60_000);
   });
 
   it('dtest lists its bundled dependencies with their versions and licenses', () => {
@@ -98,6 +100,24 @@ describe('installed from the tarball', () => {
       expect(version, name).toMatch(/^\d+\.\d+\.\d+/);
       expect(license, name).toMatch(/^\(?\w/);
     }
+  });
+
+  it('every relative link of the manual leads to a file of the package', () => {
+    const cwd = join(directory, 'node_modules/dtest');
+    const pages = globSync('**/*.md', { cwd, exclude: ['dist'] });
+    expect(pages).toEqual(expect.arrayContaining(['README.md', 'docs/install.md']));
+    const dead = pages.flatMap((page) => {
+      const prose = readFileSync(join(cwd, page), 'utf8').replaceAll(/```[^]*?```/g, '');
+      return (prose.match(/(?<=\]\()(?!https?:)[^)#\s]+/g) ?? [])
+        .filter((link) => !existsSync(join(cwd, dirname(page), link)))
+        .map((link) => `${page}: ${link}`);
+    });
+    expect(dead).toEqual([]);
+  });
+
+  it('the help names the installed manual', async () => {
+    const { stdout } = await npx(directory, '--help');
+    expect(stdout).toContain('node_modules/dtest/docs/README.md');
   });
 
   it('dtest runs a cluster, checks it and renders charts with text', async () => {
@@ -404,12 +424,15 @@ function toJsonLines(events: readonly object[]): string {
 }
 
 describe.runIf(isThorough)('in Jest', () => {
-  it('the example of the manual passes', async () => {
+  it('a test can run dtest', async () => {
     const directory = await createProject('jest');
     await install(directory, 'jest@30.5.2');
-    const page = readFileSync(join(root, 'docs/extending.md'), 'utf8');
-    const [, test = '', command = ''] =
-      /## Jest[^]*?```js\n([^]*?)```[^]*?^\$ (.*)/m.exec(page) ?? [];
+    const test = `test('stays linearizable', async () => {
+      const { run } = await import('dtest');
+      const { valid, reason } = await run({ world: 'local', nodes: 3, time: '2s', nemesis: 'none' });
+      expect({ valid, reason }).toMatchObject({ valid: 'valid' });
+    }, 300_000);`;
+    const command = 'NODE_OPTIONS=--experimental-vm-modules npx jest';
     writeFileSync(join(directory, 'raft.test.js'), test);
     const { exitCode, stderr } = await user.run('sh', ['-c', command], { cwd: directory });
     expect(exitCode, stderr).toBe(0);

@@ -21,7 +21,7 @@ const systems = new Map<string, string>();
 beforeAll(() => {
   cpSync(join(import.meta.dirname, '../../examples/go-raft'), cwd, { recursive: true });
   cpSync(join(import.meta.dirname, 'testing/planted'), cwd, { recursive: true });
-  const tutorial = join(import.meta.dirname, '../../docs/tutorials/simulate-a-go-store.md');
+  const tutorial = join(import.meta.dirname, '../../examples/go-raft/README.md');
   applyDiff(cwd, /```diff\n([^]*?)```/.exec(readFileSync(tutorial, 'utf8'))![1]!);
   const main = readFileSync(join(cwd, 'main.go'), 'utf8');
   writeFileSync(

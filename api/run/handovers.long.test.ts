@@ -29,7 +29,7 @@ function replaceInFile(name: string, text: string, replacement: string): void {
 beforeAll(() => {
   cpSync(join(root, 'examples/go-raft'), cwd, { recursive: true });
   cpSync(join(import.meta.dirname, 'testing/handovers'), cwd, { recursive: true });
-  const tutorial = readFileSync(join(root, 'docs/tutorials/simulate-a-go-store.md'), 'utf8');
+  const tutorial = readFileSync(join(root, 'examples/go-raft/README.md'), 'utf8');
   applyDiff(cwd, /```diff\n([^]*?)```/.exec(tutorial)![1]!);
   replaceInFile('main.go', '[*id], nil)', '[*id], plant(raft))');
   replaceInFile('storage.go', 'check(s.file.Sync())', 'syncLog(s.file)');

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { createWorkspace } from '../testing/workspace.ts';
 
 const system = join(import.meta.dirname, '../../examples/seats/seats.system.ts');
-const { json, read } = createWorkspace({ hasReports: false });
+const { json } = createWorkspace({ hasReports: false });
 
 interface Result {
   readonly valid: string;
@@ -35,11 +35,6 @@ it('a correct box office is valid, and its custom fault counts as effective', as
   expect(faults).toMatchObject([
     { fault: 'rush', effective: expect.toSatisfy((effective) => effective > 0) as number },
   ]);
-});
-
-it('the manual shows the whole file', () => {
-  const manual = read(import.meta.dirname, '../../docs/extending.md');
-  expect(manual).toContain(read(system));
 });
 
 it('dtest list shows the workloads and faults of a system file', async () => {

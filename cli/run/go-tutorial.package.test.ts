@@ -1,30 +1,16 @@
 import { it } from 'vitest';
 import { isLinux } from '../../core/host/platform.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
-import { followTutorial } from '../testing/follow-tutorial.ts';
+import { followPage } from '../../scripts/manual/follow-page.ts';
+
+/** The lost value and the moment of the mistake depend on the version of Go. */
+function useOwnValues(line: string, earlierOutput: string): string {
+  if (line.startsWith('grep'))
+    return line.replaceAll('16', /shrunk[^]*?but\s+write\s+(\d+)/.exec(earlierOutput)![1]!);
+  return line.replace(/--debug \S+/, () => /--debug \S+/.exec(earlierOutput)![0]);
+}
 
 it.skipIf(!isLinux() || !isInstalled('go') || !isInstalled('dlv'))(
   'the tutorial finds, shrinks, debugs and fixes a lost write in a Go store',
-  () =>
-    followTutorial(
-      'simulate-a-go-store.md',
-      [
-        { exitCode: 1, output: /^✗ INVALID +\d+ bugs? in \d+ of \d+ runs/ },
-        { exitCode: 1, output: /✗ INVALID +not linearizable/ },
-        {
-          exitCode: 0,
-          adapt: (command, earlier) =>
-            command.replaceAll('16', /shrunk[^]*?but write (\d+)/.exec(earlier)![1]!),
-          output: / invoke [^]* write +- \/data\/raft\.jsonl[^]* ok /,
-        },
-        {
-          exitCode: 0,
-          adapt: (command, earlier) =>
-            command.replace(/--debug \S+/, /--debug \S+/.exec(earlier)![0]),
-          output: /=> 217:\s+respond\(\)[^]*main\.Entry \{Term: \d+[^]*HandleAppend/,
-        },
-        { exitCode: 0, output: /^✓ VALID +no failure in \d+ runs/ },
-      ],
-      'go-raft',
-    ),
+  () => followPage('examples/go-raft/README.md', useOwnValues),
 );

@@ -1,4 +1,6 @@
+import { join } from 'node:path';
 import { type Command, CommandHelp, Help } from '@oclif/core';
+import { installation } from '../../api/package-root.ts';
 import { optionGroups } from '../../core/options/option.ts';
 
 /** A command with at most this many flags lists them without group headings. */
@@ -132,7 +134,9 @@ export class GroupedHelp extends Help {
       return this.section(title, this.renderList(rows, { indentation: 2, spacer: '\n' }));
     });
     const usage = this.section('USAGE', '$ dtest COMMAND [FLAGS]\n$ dtest COMMAND --help');
-    this.log([introduction, usage, ...sections].join('\n\n'));
+    // A wrapped path could not be copied.
+    const manual = `${this.section('MANUAL', 'Start with this page:')}\n  ${join(installation, 'docs/README.md')}`;
+    this.log([introduction, usage, ...sections, manual].join('\n\n'));
     return Promise.resolve();
   }
 

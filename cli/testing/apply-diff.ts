@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 
 /** Reads a source file as the page shows it, without trailing comments. */
-export function readSource(path: string): string {
+function readSource(path: string): string {
   return readFileSync(path, 'utf8').replaceAll(/(?<=\S) \/\/ .*/g, '');
 }
 

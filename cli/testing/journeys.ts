@@ -8,33 +8,29 @@ import { findBrowser, launchBrowser, watchedPage } from '../../reports/testing/b
 import { inkInTitle } from './chart-ink.ts';
 import { resolveInstalled } from './installation.ts';
 import { repositoryIn } from './packed.ts';
-import { listCommands, readPage, readReadmeCommands } from './printed-commands.ts';
 import { type Project, setUpProjects } from './project.ts';
 import { commit, createRepository, runWorkflow } from './workflow.ts';
 
 /**
  * Defines a test for each main use, from the installation to the report. `world` is the one that dtest must choose.
- * Where the README and a guide show the same use, `local` follows the README and `docker` the guide.
+ * They differ from the tests of the manual in that their user is not root, and installs dtest in several ways.
  */
 export function defineJourneys(world: 'docker' | 'local'): void {
   const createProject = setUpProjects({ hasDocker: world === 'docker' });
   const readPlan = (project: Project): Plan =>
     (JSON.parse(project.read('store/latest/test.json')) as { plan: Plan }).plan;
-  const readme = readReadmeCommands();
   let failedJob: Project | undefined;
 
   it('a default run is valid under partitions and kills', async () => {
     const project = await createProject('run');
     // npm builds the package from a git URL, which is too slow to do twice.
     await (world === 'local' ? installFromGit(project) : project.run('npm install "$TARBALL"'));
-    const [, setPath, ...afterInstalling] = listCommands('docs/install.md');
-    expect(afterInstalling).toEqual([readme.run]);
     const commands =
       world === 'local'
-        ? { raft: readme.firstRun }
-        : { raft: readme.run, paxos: `${readme.run} --system paxos` };
+        ? { raft: 'npx dtest run register' }
+        : { raft: 'dtest run register', paxos: 'dtest run register --system paxos' };
     for (const [system, command] of Object.entries(commands)) {
-      const output = await project.run(`${setPath}\n${command}`);
+      const output = await project.run(command);
       expect(output).toMatch(/^✓ VALID[^]*^without faults .*\nunder faults /m);
       expect(readPlan(project)).toMatchObject({ system, world, nodes: 5 });
       const { faults } = JSON.parse(project.read('store/latest/results.json')) as Results;
@@ -69,9 +65,7 @@ export function defineJourneys(world: 'docker' | 'local'): void {
   it('a project that uses pnpm goes from a failed job to a replay of the fix', async () => {
     const project = await createProject('reproduce');
     await project.run('npx --yes pnpm@10.20.0 add --save-dev "$TARBALL"');
-    await (world === 'local'
-      ? reproduceAsInReadme(project)
-      : reproduceAsInGuide(project, failedJob));
+    await (world === 'local' ? confirmFix(project) : examineArtifact(project, failedJob));
     expect(readPlan(project).world).toBe(world);
     expect(await openPage(project, 'failed-run/report.html')).toContain('cannot be linearized');
   });
@@ -80,8 +74,7 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     const project = await createProject('compare');
     await project.run('cp -R "$TEMPLATE"/. .');
     // Without the preset, an inconclusive comparison continues for up to twenty minutes.
-    const command = world === 'local' ? readme.bench : 'dtest bench raft paxos --quick';
-    expect(await project.run(command)).toContain('throughput');
+    expect(await project.run('dtest bench raft paxos --quick')).toContain('throughput');
     const { rounds, cells } = JSON.parse(project.read('store/latest/bench.json')) as Bench;
     expect(cells.slice(0, 2)).toMatchObject([
       { system: 'raft', world },
@@ -97,67 +90,35 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     for (const chart of charts) expect(await inkInTitle(chart), chart).toBeGreaterThan(1000);
     expect(await openPage(project, 'store/latest/bench-report.html')).toMatch(/raft[^]*paxos/);
   });
-
-  if (world === 'local') defineExamples(createProject);
 }
 
-/** Defines the tests of the printed commands that name their world. */
-function defineExamples(createProject: (name: string) => Promise<Project>): void {
-  const readme = readReadmeCommands();
-
-  it("the README's system file finds the race and the lost write in its example", async () => {
-    const project = await createProject('own-system');
-    await project.run('cp -R "$TEMPLATE"/node_modules .');
-    await project.write({
-      'server.js': readPage('examples/key-value/server.js'),
-      'kv.system.ts': /^```ts\n([^]*?)^```/m.exec(readPage('README.md'))?.[1] ?? '',
-    });
-    expect(await project.run(readme.tryOwnSystem)).toContain('the system file works');
-    expect(await project.run(readme.ownSystem, 1)).toContain('not linearizable');
-    expect(await project.run(readme.campaign, 1)).toContain('dropped the unsynced file');
-  });
-
-  it('the first tutorial finds, replays and shrinks a stale read', async () => {
-    const project = await createProject('first-run');
-    await project.run('cp -R "$TEMPLATE"/. .');
-    const [passing, ...failing] = listCommands('docs/tutorials/first-run.md');
-    expect(passing).toBe(readme.run);
-    expect(failing).toHaveLength(3);
-    for (const command of failing) expect(await project.run(command, 1)).toContain('stale read');
-  });
-}
-
-async function reproduceAsInReadme(project: Project): Promise<void> {
-  const { gate, keepRun, replay, confirmFix } = readReadmeCommands();
+async function confirmFix(project: Project): Promise<void> {
+  const gate = 'dtest run register --reads local --junit junit.xml';
   expect(await project.run(gate, 1)).toContain('not linearizable');
   expect(project.read('junit.xml')).toContain('<failure');
-  await project.run(keepRun);
+  await project.run('cp -RL store/latest failed-run');
+  const replay = 'dtest replay failed-run --times 4';
   expect(await project.run(replay, 1)).toMatch(/failed \d of 4 times/);
-  expect(await project.run(confirmFix)).toMatch(/times before, and 0 of \d+ now/);
+  expect(await project.run(`${replay} --set reads=index`)).toMatch(
+    /times before, and 0 of \d+ now/,
+  );
 }
 
-async function reproduceAsInGuide(project: Project, failedJob?: Project): Promise<void> {
+async function examineArtifact(project: Project, failedJob?: Project): Promise<void> {
   if (failedJob === undefined) throw new Error('expected the run of the previous test');
   await project.run(`cp -RL '${failedJob.path}/store/latest' failed-run
       rm -rf failed-run/report.html failed-run/charts`);
   rmSync(failedJob.path, { recursive: true });
-  const [check, report, measure, shrink, confirm, ...others] = readGuideCommands();
-  expect(others).toEqual([]);
-  expect(await project.run(`${check}`, 1)).toContain('INVALID');
-  await project.run(`${report}`);
-  expect(await project.run(`${measure}`, 1)).toContain('not linearizable');
-  expect(await project.run(`${shrink}`, 1)).toMatch(/^shrunk /m);
-  // Two passes are too few to confirm a fix. The README's journey has enough.
-  const passed = await project.run(`${confirm} --budget 1`, 2);
+  expect(await project.run('dtest check failed-run', 1)).toContain('INVALID');
+  await project.run('dtest report failed-run');
+  const replay = 'dtest replay failed-run --times 1';
+  expect(await project.run(replay, 1)).toContain('not linearizable');
+  expect(await project.run('dtest shrink failed-run --rerun --budget 2', 1)).toMatch(/^shrunk /m);
+  // Two passes are too few to confirm a fix.
+  const reports = '--junit junit.xml --markdown summary.md';
+  const passed = await project.run(`${replay} --set reads=index ${reports} --budget 1`, 2);
   for (const text of [passed, project.read('junit.xml'), project.read('summary.md')])
     expect(text).toMatch(/failed 1 of 1 times before, and 0 of \d now/);
-}
-
-/** Returns the commands of the guide on reproducing a failure, with fewer repetitions. */
-function readGuideCommands(): string[] {
-  return listCommands('docs/bugs.md').map((command) =>
-    command.replace('--times 5', '--times 1').replace('--budget 5m', '--budget 2'),
-  );
 }
 
 /** Installs dtest from a git URL, and expects the same package as from the tarball. */
@@ -165,8 +126,7 @@ async function installFromGit(project: Project): Promise<void> {
   const { url } = await repositoryIn(project.path);
   // The repository must belong to the project's user.
   await project.write({});
-  const [allowGit] = listCommands('docs/install.md');
-  await project.run(`${allowGit}\nnpm install --save-dev '${url}'`);
+  await project.run(`echo allow-git=root >> .npmrc\nnpm install --save-dev '${url}'`);
   const describePackage = (directory: string) => ({
     manifest: project.read(join(directory, 'package.json')),
     // The name of a chunk has a hash of its content, which depends on where it was built.

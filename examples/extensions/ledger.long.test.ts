@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, assert, expect, it } from 'vitest';
@@ -48,9 +48,4 @@ it.concurrent('a lost deposit is found by run, check, shrink and replay', async 
   const survivors = statement?.complete?.value as number[];
   expect(shrunk.after - survivors.length).toBeLessThanOrEqual(5);
   expect((await replay({ run: path, system, store })).runs[0]?.reason).toMatch(lost);
-});
-
-it.each(['ledger.system.ts', 'rollback.ts'])('the manual shows all of %s', (name) => {
-  const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8');
-  expect(read('../../docs/extending.md')).toContain(read(name));
 });

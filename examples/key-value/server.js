@@ -1,5 +1,5 @@
 // A key-value store that keeps each key in a file. It has two bugs on purpose:
-// docs/test-a-service.md finds and fixes them.
+// its compare-and-set is not atomic, and it never syncs its files.
 import { randomUUID } from 'node:crypto';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

@@ -14,6 +14,6 @@ export default defineSystem({
       write: 'PUT /kv/{key} {"value": {value}}',
       cas: 'POST /kv/{key}/cas {"from": {from}, "to": {to}}',
     },
-    { notDone: [503] },
+    { fail: [503] },
   ),
 });

@@ -1,3 +1,3 @@
-import { restoreManifest } from './manifest.js';
+import { restoreFiles } from './published-files.js';
 
-restoreManifest();
+restoreFiles();

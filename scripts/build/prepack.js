@@ -1,4 +1,4 @@
-import { shortenManifest } from './manifest.js';
+import { replaceFiles } from './published-files.js';
 
 await import('./main.js');
-shortenManifest();
+replaceFiles();

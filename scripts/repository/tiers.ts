@@ -11,7 +11,7 @@ export const suites: Readonly<Record<string, string>> = {
   databases: 'needs database servers, and Java for some of them',
   docker: 'needs a Docker daemon',
   kubernetes: 'needs the cluster of .ci/kube',
-  package: 'the installed package and the tutorials; needs the npm registry, Chromium, Go and Rust',
+  package: 'the installed package and the manual; needs the npm registry, Chromium, Go and Rust',
 };
 
 function listFiles(suite: string, names: readonly string[]): string[] {
@@ -184,7 +184,6 @@ export const beyondGate: readonly string[] = [
     'cli/shared/system-file',
     'cli/shrink/rerun',
     'cli/shrink/shrink',
-    'cli/tutorial',
     'examples/course/adapter',
     'examples/extensions/ledger',
     'examples/jobs/jobs',
@@ -209,13 +208,10 @@ export const beyondGate: readonly string[] = [
     'worlds/simulator/native/x86-64/decode',
   ]),
   ...listFiles('package', [
+    'scripts/manual/pages',
     'scripts/site/site',
-    'cli/explore/tutorial',
     'cli/journeys',
-    'cli/run/async-node-tutorial',
-    'cli/run/raft-guide',
-    'cli/run/rust-tutorial',
-    'cli/remember/tutorial',
+    'cli/run/diverged-store',
     'cli/shared/ci/examples',
   ]),
 ];

@@ -84,16 +84,17 @@ describe.skipIf(chromium === undefined)('the site', () => {
     await page.goto(`${address}/manual/test-a-service.html`, {
       waitUntil: 'networkidle',
     });
-    await page.locator('.language-console > button.copy').first().click({ force: true });
+    const session = page.locator('.language-console', { hasText: '$ dtest try' });
+    await session.locator('button.copy').click({ force: true });
     await page.locator('button.copied').waitFor({ state: 'attached' });
-    expect(await page.evaluate('navigator.clipboard.readText()')).toMatch(/^dtest init.*$/u);
+    expect(await page.evaluate('navigator.clipboard.readText()')).toMatch(/^dtest try$/u);
   });
 
   it.each([
     ['continuous integration', '/manual/ci.html'],
     ['fsync', '/manual/simulator.html'],
     ['known bug', '/manual/bugs.html'],
-    ['exit code', '/manual/reference/configuration.html'],
+    ['exit code', '/reference/configuration.html'],
     ['docker compose', '/manual/compose.html'],
     ['grpc', '/manual/clients.html'],
   ])('finds "%s" on %s', async (query, path) => {

@@ -49,7 +49,7 @@ const ignoredDirectories =
 
 /** Each pattern matches a path relative to the project directory. */
 const patterns = {
-  /** `README.md`, `docs/quick-start.md` */
+  /** `README.md`, `doc/quick-start.md` */
   readme: /^(?:docs?\/)?(?:readme|quick.?start|getting.?started|usage)(?:\.\w+)?$/i,
   /** `scripts/start-cluster.sh` */
   script: /^(?:scripts?\/)?(?:start|run|launch|cluster)[\w-]*\.sh$/i,

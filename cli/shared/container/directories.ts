@@ -2,17 +2,12 @@
 // path in the output opens on the Mac.
 import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { packageRoot } from '../../../api/package-root.ts';
+import { installation } from '../../../api/package-root.ts';
 import { findProjectRoot, listAncestors } from '../../../api/saved-data/project.ts';
 import { containsPath } from '../../../core/host/contains-path.ts';
 import { getCacheDirectory } from '../../../core/host/platform.ts';
 import type { System } from '../../../core/system/system.ts';
 import type { SharedDirectory } from '../../../docker/command-container.ts';
-
-/** The directory that has dtest's `bin/`: the checkout, or the parent of the package's `dist/`. */
-export const installation: string = existsSync(join(packageRoot, 'bin'))
-  ? packageRoot
-  : dirname(packageRoot);
 
 /** Lists dtest itself, its cache, the projects of the systems, and the places of further paths that a command reads or writes. */
 export function listSharedDirectories(

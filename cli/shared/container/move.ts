@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { installation } from '../../../api/package-root.ts';
 import { ownerMark } from '../../../api/owner.ts';
 import { describeCommit } from '../../../api/saved-data/project.ts';
 import { cleanAfterExit } from '../../../api/worlds/worlds.ts';
@@ -15,7 +16,7 @@ import type { System } from '../../../core/system/system.ts';
 import { connectLocalEngine, runInContainer } from '../../../docker/command-container.ts';
 import { markAsLocal } from '../../../results/local-mark.ts';
 import { interruptedCode, watchTermination } from '../interrupt.ts';
-import { installation, listSharedDirectories } from './directories.ts';
+import { listSharedDirectories } from './directories.ts';
 import { createEnvironment, exchangePath } from './environment.ts';
 import { chooseCommonImage, prepareLinux } from './prepare.ts';
 

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { readReadmeCommands } from '../../../cli/testing/printed-commands.ts';
 import { isInstalled } from '../../../core/testing/programs.ts';
 import { databaseFindings } from '../../../systems/databases/findings/index.ts';
 import { runTrial } from './try.ts';
@@ -19,11 +18,6 @@ const some = [
     isHere: existsSync('/usr/share/java/zookeeper.jar'),
   },
 ] as const;
-
-it("the README's command is the first of these findings", () => {
-  const { run, trigger } = databaseFindings.find(({ name }) => name === some[0].name)!;
-  expect(readReadmeCommands().database).toBe(`dtest run ${run} ${trigger}`);
-});
 
 it.concurrent.for(some)('$name, with its $side', async ({ name, side, isHere }, { skip }) => {
   skip(!isHere);

@@ -1,4 +1,5 @@
-// pairkv: a replicated key-value store with a deliberate bug, which ACK=early turns on.
+// pairkv: a replicated key-value store with two deliberate bugs. ACK=early turns one of them on,
+// and docs/test-a-service.md finds the other.
 //
 //   GET  /kv/KEY                            200 {"value": 1}, or null for a missing key
 //   PUT  /kv/KEY      {"value": 1}          200
@@ -11,7 +12,14 @@ import { json } from 'node:stream/consumers';
 import { Replica } from './replica.js';
 import { Storage } from './storage.js';
 
-const { NODE_ID: id, NODES, ACK = 'majority', PORT = '8080', DATA_DIR = 'data' } = process.env;
+const {
+  NODE_ID: id,
+  NODES,
+  HOST,
+  ACK = 'majority',
+  PORT = '8080',
+  DATA_DIR = 'data',
+} = process.env;
 const peerTimeoutMs = 1500;
 
 /** NODES lists every node, including this one: `a=http://a:8080,b=http://b:8080`. */
@@ -91,7 +99,7 @@ createServer(async (request, response) => {
   } catch (error) {
     response.writeHead(500).end(String(error));
   }
-}).listen(Number(PORT), () => {
+}).listen(Number(PORT), HOST, () => {
   process.stdout.write(`${id} is listening on port ${PORT} with ACK=${ACK}\n`);
 });
 

@@ -12,10 +12,14 @@ export class Storage {
     mkdirSync(directory, { recursive: true });
     this.#path = join(directory, 'log.jsonl');
     if (!existsSync(this.#path)) return;
-    const content = readFileSync(this.#path);
-    // A crash may have left an incomplete last line.
-    truncateSync(this.#path, content.lastIndexOf('\n') + 1);
-    for (const line of content.toString().split('\n').slice(0, -1)) this.#apply(JSON.parse(line));
+    let length = 0;
+    // A crash may have left an incomplete last line, and a power loss may have left zeros.
+    for (const line of readFileSync(this.#path, 'utf8').split('\n').slice(0, -1)) {
+      if (line.includes('\0')) break;
+      this.#apply(JSON.parse(line));
+      length += Buffer.byteLength(line) + 1;
+    }
+    truncateSync(this.#path, length);
   }
 
   saveVote(view, vote) {
