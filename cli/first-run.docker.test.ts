@@ -1,4 +1,4 @@
-import { existsSync, globSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
@@ -46,8 +46,11 @@ const noRegistry = fallbackFor('registry: no such host');
 
 it('with an engine that has no image and no registry, a run is local and says why', async () => {
   const { stdout } = await dtest(withoutRegistry, `${shortRun} --store offline`);
-  expect(stdout).toMatch(/^✓ VALID[^]*\(local, [^]*Docker failed[^]*registry: no such host/);
-  expect(existsSync(join(directory, 'offline/latest/report.html'))).toBe(true);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+    /^✓ VALID.*Docker failed: .*Could not pull or build a base image.* tested .*\(local, /,
+  );
+  const report = readFileSync(join(directory, 'offline/latest/report.html'), 'utf8');
+  expect(report).toContain('registry: no such host');
   expect(globSync('offline/*/2*', { cwd: directory })).toHaveLength(1);
 });
 

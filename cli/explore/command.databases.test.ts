@@ -100,7 +100,7 @@ it("replay of a copy loads only the project's own file, and asks about text sett
 
 it('try and list recognize a file with scenarios', async () => {
   const { exitCode, stdout } = await here.dtest('try --world local', file);
-  expect(stdout).toContain(`explore ${file}   # 3 scenarios`);
+  expect(stdout).toContain(`explore ${file}   # runs 3 scenarios`);
   expect(exitCode).toBe(0);
   expect(await here.json('list', file)).toMatchObject({
     scenarios: [{ name: 'adds' }, { name: 'sets' }, { name: 'appends' }],

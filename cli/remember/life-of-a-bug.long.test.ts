@@ -71,7 +71,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     build('DROP_ONE_IN=2');
     const other = await dtest('replay', file);
     expect(other.exitCode).toBe(1);
-    expect(other.stdout).toMatch(/INVALID +another bug: [^]*cannot be linearized/);
+    expect(other.stdout).toMatch(/INVALID +another bug: [^]*cannot\s+be\s+linearized/);
     expect(read(file)).toContain('"known"');
 
     build('EDITED');

@@ -66,6 +66,6 @@ it.concurrent('a deadlock is not definite on a Galera node outside the primary c
     server.close();
     return error;
   };
-  expect(await raiseDeadlock(false)).toMatchObject({ name: 'NotDone' });
+  expect(await raiseDeadlock(false)).toMatchObject({ name: 'DefiniteFailure' });
   expect(await raiseDeadlock(true)).toMatchObject({ name: 'Error', errno: 1213 });
 });
