@@ -36,7 +36,7 @@ export function formatConfigurationPage(): string {
     ]),
     'The keys are the flags of [`dtest run`](cli.md#dtest-run), in camel case or with dashes. Other commands take some of them too:',
     formatList([
-      `\`campaign\`, \`bench\` and \`try\` take the keys that describe the system: ${listKeys('system')}. Of these, \`explore\` takes only \`set\`.`,
+      `\`campaign\`, \`bench\` and \`try\` take the keys that describe the system: ${listKeys('system')}. So does \`explore\`, except for \`system\`, \`nodes\` and \`timeout\`.`,
       `All four take the keys that state the guarantee: ${listKeys('promise')}.`,
       '`try` also takes `world`. `bench` also takes `time`, `seed`, `store`, and any `world` but `sim`.',
     ]),
