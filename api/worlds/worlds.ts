@@ -111,12 +111,15 @@ export async function chooseWorld(
   if (noDocker === null) return { world: docker, why: 'Docker is available' };
   const local = await loadWorld('local');
   const noLocal = unsupportedReason('local') ?? (await local.unavailable());
-  if (noLocal === null)
-    return {
-      world: local,
-      why: `no Docker${unsuitable === null ? '; see dtest doctor' : ' for this system'}`,
-    };
+  if (noLocal === null) return { world: local, why: explainNoDocker(unsuitable, system) };
   throw new Error(`no world works here. docker: ${noDocker}. local: ${noLocal}`);
+}
+
+/** The author of an image expects Docker, and must learn why its command runs on this machine instead. */
+function explainNoDocker(unsuitable: string | null, system: System | undefined): string {
+  if (unsuitable === null) return 'no Docker; see dtest doctor';
+  const hasImage = system?.file !== undefined && system.launch.image.kind !== 'host';
+  return `no Docker for this system${hasImage ? `: ${unsuitable.split(';')[0] ?? ''}` : ''}`;
 }
 
 /** Whether Kubernetes is the only world in which a system can run. */
