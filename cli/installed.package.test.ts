@@ -1,8 +1,6 @@
 import {
   chmodSync,
   cpSync,
-  existsSync,
-  globSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -10,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startTestRedis } from '../campaign/queue/testing/redis.ts';
@@ -100,24 +98,6 @@ describe('installed from the tarball', () => {
       expect(version, name).toMatch(/^\d+\.\d+\.\d+/);
       expect(license, name).toMatch(/^\(?\w/);
     }
-  });
-
-  it('every relative link of the manual leads to a file of the package', () => {
-    const cwd = join(directory, 'node_modules/dtest');
-    const pages = globSync('**/*.md', { cwd, exclude: ['dist'] });
-    expect(pages).toEqual(expect.arrayContaining(['README.md', 'docs/install.md']));
-    const dead = pages.flatMap((page) => {
-      const prose = readFileSync(join(cwd, page), 'utf8').replaceAll(/```[^]*?```/g, '');
-      return (prose.match(/(?<=\]\()(?!https?:)[^)#\s]+/g) ?? [])
-        .filter((link) => !existsSync(join(cwd, dirname(page), link)))
-        .map((link) => `${page}: ${link}`);
-    });
-    expect(dead).toEqual([]);
-  });
-
-  it('the help names the installed manual', async () => {
-    const { stdout } = await npx(directory, '--help');
-    expect(stdout).toContain('node_modules/dtest/docs/README.md');
   });
 
   it('dtest runs a cluster, checks it and renders charts with text', async () => {

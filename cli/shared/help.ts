@@ -134,8 +134,7 @@ export class GroupedHelp extends Help {
       return this.section(title, this.renderList(rows, { indentation: 2, spacer: '\n' }));
     });
     const usage = this.section('USAGE', '$ dtest COMMAND [FLAGS]\n$ dtest COMMAND --help');
-    // A wrapped path could not be copied.
-    const manual = `${this.section('MANUAL', 'Start with this page:')}\n  ${join(installation, 'docs/README.md')}`;
+    const manual = `The manual starts at ${join(installation, 'docs/README.md')}`;
     this.log([introduction, usage, ...sections, manual].join('\n\n'));
     return Promise.resolve();
   }

@@ -2,7 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientTarget, defineSystem } from 'dtest';
 
 type Session = ClientTarget<{ cookie: string }>;
-type Reply = { value?: number | null; id?: number; state?: string };
+interface Reply {
+  value?: number | null;
+  id?: number;
+  state?: string;
+}
 
 async function call({ url, connection, signal }: Session, path: string, body?: object) {
   const post = body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) };

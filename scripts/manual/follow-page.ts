@@ -57,7 +57,7 @@ class Reader {
   }
 
   #showFile({ text, place }: Block, path: string): void {
-    if (!existsSync(path)) return writeFileSync(path, text);
+    if (!existsSync(path)) writeFileSync(path, text);
     const withoutIndentation = (code: string): string => code.replaceAll(/^ +/gm, '');
     expect
       .soft(withoutIndentation(readFileSync(path, 'utf8')), place)

@@ -82,7 +82,7 @@ describe.each(['README.md', ...listWrittenPages()])('%s', (page) => {
   it('names only flags that exist in the commands of its text', () => {
     const unknown = [...readPage(page).matchAll(/`dtest (\w+)([^`]*)`/g)].flatMap(
       ([, name = '', rest = '']) => {
-        const known = ['help', 'json', ...Object.keys(commandsByName[name]!.flags ?? {})];
+        const known = ['help', 'json', ...Object.keys({ ...commandsByName[name]!.flags })];
         const flags = rest.match(/(?<= --)[\w-]+/g) ?? [];
         return flags.filter((flag) => !known.includes(flag)).map((flag) => `${name} --${flag}`);
       },

@@ -68,7 +68,7 @@ export const inGate: readonly string[] = [
     'worlds/simulator/linux/disk/real-file-systems',
     'worlds/simulator/native/guest',
   ]),
-  ...listFiles('package', ['cli/installed', 'cli/run/go-tutorial']),
+  ...listFiles('package', ['cli/installed', 'cli/run/go-tutorial', 'scripts/manual/shipped']),
 ];
 
 /**

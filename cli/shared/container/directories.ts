@@ -1,7 +1,7 @@
 // The directories that the container shares with the Mac. Each has the same path in both, so that every
 // path in the output opens on the Mac.
 import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { installation } from '../../../api/package-root.ts';
 import { findProjectRoot, listAncestors } from '../../../api/saved-data/project.ts';
 import { containsPath } from '../../../core/host/contains-path.ts';
