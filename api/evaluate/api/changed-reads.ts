@@ -215,15 +215,15 @@ function measureChange({ field, before, after }: Difference): number {
 
 /**
  * Shrinks a case that has recurred, and checks the result. Shrinking may turn it into noise, so the case itself
- * is the fallback. Resolves with `dataless` if it needs no write, and with `timed` if a pause has the same effect.
+ * is the fallback. Resolves with `process` if it needs no write, and with `timed` if a pause has the same effect.
  */
 async function confirm(
   found: Case,
   wanted: ObservedDifference,
   controls: Controls,
-): Promise<Finding | 'dataless' | 'timed' | 'unexplained'> {
+): Promise<Finding | 'process' | 'timed' | 'unexplained'> {
   const shrunk = await shrinkCase(found, wanted, controls);
-  if (listWrites(shrunk.prefix).length === 0) return 'dataless';
+  if (listWrites(shrunk.prefix).length === 0) return 'process';
   let result: 'timed' | 'unexplained' = 'unexplained';
   for (const each of [shrunk, found]) {
     const transcript = await controls.run([...each.prefix, each.last], each);

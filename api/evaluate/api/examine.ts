@@ -98,7 +98,7 @@ async function examine(
   return { verdict: summarizePass(transcript, isGenerated), record };
 }
 
-/** Whoever has ended a run early does not want to wait for its control runs. */
+/** A run that has ended early gets no control runs, which would delay its end by minutes. */
 function summarizeUnfinished({ differences: [seen] }: Transcript, cutShort: string): Verdict {
   if (seen === undefined) return { checker, valid: 'unknown', summary: `the run ${cutShort}` };
   const { read, field } = seen;

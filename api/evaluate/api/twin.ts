@@ -83,7 +83,7 @@ export async function examineTwin(
     if (searches === maxSearches) return unexplained;
     const result = await confirm({ transcript, twins, wanted, masks }, controls);
     if (typeof result === 'object') return { kind: 'finding', finding: result };
-    if (result === 'dataless') masks = leaveOut(wanted, masks);
+    if (result === 'process') masks = leaveOut(wanted, masks);
     else if (isSame(await screen(pauseFactors.length), wanted)) return unexplained;
   }
 }
@@ -185,11 +185,11 @@ interface Suspicion {
   readonly masks: Masks;
 }
 
-/** Resolves with `dataless` if the divergence needs no write before the fault, and with `absent` if it does not recur. */
+/** Resolves with `process` if the divergence needs no write before the fault, and with `absent` if it does not recur. */
 async function confirm(
   { transcript, twins, wanted, masks }: Suspicion,
   controls: Controls,
-): Promise<Finding | 'dataless' | 'absent'> {
+): Promise<Finding | 'process' | 'absent'> {
   const { request, step } = wanted;
   const last: Step =
     step.kind === 'compare'
@@ -227,7 +227,7 @@ async function confirm(
   });
   // Without a write before it, a fault can have changed only the process.
   const lastFault = prefix.findLastIndex(({ kind }) => kind === 'compare');
-  if (listWrites(prefix.slice(0, lastFault)).length === 0) return 'dataless';
+  if (listWrites(prefix.slice(0, lastFault)).length === 0) return 'process';
   const shown = await compare(prefix, faultyRuns, pauseFactors.length);
   return shown === undefined ? 'absent' : describe(shown.first, shown.found);
 }
