@@ -5,6 +5,7 @@ import type { Node } from '../../core/cluster/cluster.ts';
 import type { OpEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { System } from '../../core/system/system.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { decodeReadResult } from '../../results/op-log/rows.ts';
 import { rw } from '../../workloads/rw.ts';
 import type { WeakerGuarantee } from '../load/check/check-columns.ts';
