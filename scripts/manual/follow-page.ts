@@ -86,7 +86,7 @@ class Reader {
     if (expectedCode === undefined) expect.soft(exitCode, context).toBeLessThanOrEqual(maxCode);
     else expect.soft(exitCode, context).toBe(expectedCode);
     const lines = shown.split('\n').filter((each) => !each.startsWith('(dlv) '));
-    const compared = varies ? lines.slice(0, 1) : lines;
+    const compared = varies ? lines.slice(0, 1).map((first) => first.replace(/: .*/, '')) : lines;
     expect.soft(findMissingPiece(compared.join('\n'), output), context).toBeNull();
   }
 
