@@ -10,6 +10,7 @@ export default {
     'scripts/docs/schema-types.ts',
     'docker/images/build.ts',
     'cli/testing/install.ts',
+    '**/testing/*.system.ts',
     '.ci/{reporter,skip-reporter,summarize}.js',
     'examples/**',
     '**/*.test.ts',
