@@ -147,5 +147,6 @@ function listMeasuredSizes(profile: MeasuredProgram): Obligation[] {
   );
   if (refusedSize === undefined) return accepted;
   const name = accepted.length === 0 ? 'texts as values' : `${nameSize(refusedSize)} or more`;
-  return [...accepted, createUntried(name, 'the program refused one', 'size')];
+  const reason = `the program or its client failed with one; dtest run --value-sizes ${refusedSize} shows how`;
+  return [...accepted, createUntried(name, reason, 'size')];
 }

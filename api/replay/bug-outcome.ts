@@ -123,7 +123,9 @@ export async function markAsFixed(source: ReplaySource): Promise<string[]> {
     return [`to make it a regression test, run ${formatConfirmCommand(file, parts.system, plan)}`];
   try {
     await writeBugFile({ ...file, status: 'fixed' });
-    return [`${file.path} now says "fixed"; commit it, and campaigns will fail if the bug returns`];
+    return [
+      `the bug file now says "fixed"; commit it, and campaigns will fail if the bug returns: ${file.path}`,
+    ];
   } catch (error) {
     return [`${file.path} could not be written (${messageOf(error)}); set its "status" to "fixed"`];
   }
