@@ -4,6 +4,9 @@
 // leading, in front of one node that has all the data. Repeated changes before the first fault, and
 // without a new term, are taken for such turns, so that later changes prove nothing. A single one
 // may also be an election among nodes that report no terms.
+//
+// The failover that dtest measures before the runs of a simulated program counts as such a change. Without it,
+// a run in which only followers fail would excuse a cluster that then cannot do without another follower.
 import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { listFaultWindows } from '../../faults/fault-windows.ts';
 import { findLeader } from '../../observer.ts';
@@ -23,7 +26,10 @@ export function assessFailover(context: RunContext, node: NodeId): FailoverEvide
   if ('reason' in samples) return 'none';
   if (test.system.traits?.leaderReports?.term === 'election') return 'shown';
   const [firstFault] = listFaultWindows(recorder.history());
-  return assessLeaderChanges(firstFault?.beginNs ?? Infinity, samples);
+  // The measurement looks at only one shard.
+  const wasMeasured =
+    test.plan.electionMs !== undefined && !context.observer.statusSamples.some(isSharded);
+  return assessLeaderChanges(firstFault?.beginNs ?? Infinity, samples, wasMeasured);
 }
 
 /** Says why `assessFailover` has not shown a failover. */
@@ -63,12 +69,13 @@ function listSamplesOfGroup(
 export function assessLeaderChanges(
   firstFaultNs: number,
   samples: readonly StatusSample[],
+  wasMeasured = false,
 ): FailoverEvidence {
   const led = samples.filter((sample) => findLeader(sample) !== undefined);
   const lastBefore = led.findLastIndex(({ timeNs }) => timeNs < firstFaultNs);
   const before = led.slice(0, lastBefore + 1);
   const since = led.slice(Math.max(0, lastBefore));
-  if (countLeaderChanges(since) === 0) return 'none';
+  if (!wasMeasured && countLeaderChanges(since) === 0) return 'none';
   const possibleTurns = countTerms(before) === 1 ? countLeaderChanges(before) : 0;
   if (possibleTurns === 0) return 'shown';
   return possibleTurns === 1 ? 'unclear' : 'none';
