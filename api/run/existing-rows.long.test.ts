@@ -81,3 +81,13 @@ it('a run calls no function of an existing cluster that updates without naming i
   await expect(running).rejects.toThrow('write would change data that dtest did not create');
   expect(calls).toEqual([]);
 });
+
+it('a numeric key cannot keep an update apart from the data of an existing cluster', async () => {
+  const system = defineSystem({
+    name: 'staging',
+    addresses: ['127.0.0.1:1'],
+    client: http({ read: 'GET /{key}', write: 'PUT /rows {"id": {numericKey}, "value": {value}}' }),
+  });
+  const running = runWithoutReports({ system, store, workload: 'rw', nemesis: 'none' });
+  await expect(running).rejects.toThrow('write would change data that dtest did not create');
+});

@@ -165,8 +165,9 @@ export function createClients(
   cwd: string,
   simulated?: SimulatedFunctions,
 ): Clients {
+  const isExisting = addresses !== undefined;
   if (!('kind' in client)) {
-    const keyUse = addresses === undefined ? new KeyUse() : KeyUse.ofSources(client);
+    const keyUse = isExisting ? KeyUse.ofSources(client) : new KeyUse();
     return {
       keyUse,
       operations: toOperationNames(withTransactions(Object.keys(client))),
@@ -187,21 +188,21 @@ export function createClients(
       whyUnavailable: connector.whyUnavailable,
       query: connector.query,
       operations: toOperationNames(Object.keys(client.calls)),
-      keyUse: KeyUse.ofRequests(client.calls),
+      keyUse: KeyUse.ofRequests(client.calls, isExisting),
       connect: (options) => Promise.resolve(connector.connect(options)),
     };
   }
   if (client.kind === 'http') {
     return {
       operations: toOperationNames(Object.keys(client.requests)),
-      keyUse: KeyUse.ofRequests(client.requests),
+      keyUse: KeyUse.ofRequests(client.requests, isExisting),
       connect: (options) => Promise.resolve(createHttpClient(client, options)),
     };
   }
   if (client.kind === 'text') {
     return {
       operations: toOperationNames(Object.keys(client.requests)),
-      keyUse: KeyUse.ofRequests(client.requests),
+      keyUse: KeyUse.ofRequests(client.requests, isExisting),
       query: createTextQuery(client, cwd),
       connect: (options) => Promise.resolve(createTextClient(client, options, cwd)),
     };

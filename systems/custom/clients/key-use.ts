@@ -9,12 +9,13 @@ const compound: readonly OpName[] = ['txn', 'open-accounts', 'transfer', 'read-a
 export class KeyUse {
   readonly #usesKey = new Map<OpName, boolean>(compound.map((op) => [op, true]));
 
-  /** Request templates show whether they have a key. */
-  static ofRequests(requests: Readonly<Record<string, ParsedRequest>>): KeyUse {
+  /** Request templates show whether they have a key. A number cannot carry the prefix that keys have in an existing cluster. */
+  static ofRequests(requests: Readonly<Record<string, ParsedRequest>>, hasPrefix = false): KeyUse {
     const use = new KeyUse();
     for (const [name, { path, body, answers, pattern }] of Object.entries(requests)) {
       const template = JSON.stringify([path, body, answers, pattern?.source]);
-      const usesKey = template.includes('{key}') || template.includes('{numericKey}');
+      const usesKey =
+        template.includes('{key}') || (!hasPrefix && template.includes('{numericKey}'));
       for (const op of toOperationNames([name])) use.#record(op, usesKey);
     }
     return use;
