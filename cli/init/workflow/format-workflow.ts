@@ -86,7 +86,8 @@ function formatTest({ system, store, isSimulated, dtest: source }: Workflow): re
   const file = shellQuote(`./${system}`);
   return isSimulated
     ? [
-        '# Fixed seeds give a commit the same verdict every time. A bug in dtest-bugs/ does not fail the job.',
+        '# Fixed seeds repeat their runs, but those of a program can change with the runner and the day.',
+        '# A known bug in dtest-bugs/ does not fail the job.',
         ...formatScript('Run the regression tests and a few seeds', [
           `${dtest} campaign --systems ${file} --seeds 1..30 --fail-fast --save 1 --store ${store} --quiet`,
         ]),

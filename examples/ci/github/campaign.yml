@@ -14,7 +14,8 @@ env:
   # Empty: the default workloads of each system.
   WORKLOADS: ''
   NEMESIS: all
-  # Fixed seeds give a commit the same verdict every time. nightly.yml tries new ones.
+  # Fixed seeds repeat their runs, but those of a program can change with the runner and the day.
+  # nightly.yml tries new seeds.
   SEEDS: 1..30
 
 jobs:
