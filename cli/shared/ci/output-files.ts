@@ -3,8 +3,13 @@ import { dirname } from 'node:path';
 import { UsageError, messageOf } from '../../../core/failure.ts';
 import { openFile } from '../../../core/host/open-file.ts';
 
-/** How each kind of report begins, by its flag. */
-const signatures = { junit: '<?xml', markdown: '## ', html: '<!doctype html' } as const;
+/** How each kind of report begins, by its flag. Other files of its format, such as a `pom.xml`, must not match. */
+const signatures = {
+  junit: /^<\?xml[^>]*>\s*<testsuite/u,
+  markdown: /^## \p{Extended_Pictographic}/u,
+  html: /^<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n<meta http-equiv=/u,
+} as const;
+const signatureBytes = 200;
 
 type ReportKind = keyof typeof signatures;
 
@@ -61,13 +66,13 @@ export async function selectReplaceable(files: ReportFiles): Promise<ReportFiles
   return selected;
 }
 
-async function isReplaceable(path: string, signature: string): Promise<boolean> {
+async function isReplaceable(path: string, signature: RegExp): Promise<boolean> {
   const found = await stat(path).catch(() => null);
   if (found === null) return true;
   if (!found.isFile()) return false;
   await using file = await openFile(path).catch(() => null);
-  const start = await file?.read(Buffer.alloc(signature.length));
-  return start?.buffer.toString().toLowerCase() === signature;
+  const start = await file?.read(Buffer.alloc(signatureBytes));
+  return signature.test(start?.buffer.toString() ?? '');
 }
 
 /**

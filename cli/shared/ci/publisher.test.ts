@@ -20,8 +20,7 @@ describe('the reports of a command', () => {
     ['a missing input', 'absent.jsonl'],
   ])('replace those of an earlier pass after %s', async (_, args) => {
     const reports = '--junit junit.xml --markdown=summary.md';
-    expect((await dtest(`check history.jsonl ${reports}`)).exitCode).toBe(0);
-    write('page.html', '<!doctype html>');
+    expect((await dtest(`check history.jsonl ${reports} --html page.html`)).exitCode).toBe(0);
     const { exitCode, stdout } = await dtest(`check ${args} ${reports} --html page.html --json`);
     expect([exitCode, JSON.parse(stdout)]).toMatchObject([
       254,
@@ -34,7 +33,7 @@ describe('the reports of a command', () => {
 
   it('are also replaced at a path that only the configuration file names', async () => {
     write('dtest.config.json', '{ "junit": "configured.xml" }');
-    write('configured.xml', '<?xml version="1.0"?>');
+    write('configured.xml', '<?xml version="1.0"?><testsuites/>');
     expect((await dtest('run --set password=swordfish --no-such-flag')).exitCode).toBe(254);
     expect(read('configured.xml')).toContain('errors="1"');
     expect(read('configured.xml')).not.toContain('swordfish');
