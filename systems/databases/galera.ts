@@ -73,7 +73,11 @@ export const galera = defineSystem<Mariadb>({
       const server = await openMariadb(node, { isGalera: true });
       // A node outside the primary component rejects this too, which avoids sending it writes that
       // would be indeterminate.
-      await server.query('select 1 from objects limit 1');
+      await server.query('select 1 from objects limit 1').catch((error: unknown) => {
+        // The rejected connections of one partition would use up all that the node allows.
+        server.close();
+        throw error;
+      });
       return server;
     },
   },
