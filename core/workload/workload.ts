@@ -184,7 +184,7 @@ export interface WorkloadDefinition extends Partial<
    */
   readonly checker?: string | Checker | readonly (string | Checker)[] | Workload['checker'];
   /**
-   * Checks the results of the final phase, once for each node. Returns `true`, or a string that
+   * Checks the final results of each node, up to the first violation. Returns `true`, or a string that
    * describes the violation, or that string as `summary` with an `anomaly` that names the broken rule.
    */
   readonly finalState?: (state: FinalState) => FinalStateResult | Promise<FinalStateResult>;
