@@ -1,6 +1,8 @@
 /* Finds the commands that build a project on a new machine. */
-// cspell:ignore Dskip gradlew pyproject
-import { join } from 'node:path';
+// cspell:ignore Dskip gradlew pyproject pyvenv
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { shellQuote } from '../../../core/host/shell-quote.ts';
 import type { Project } from '../sources/project.ts';
 import { listShellCommands } from '../sources/shell.ts';
 
@@ -47,4 +49,16 @@ export function findBuildCommands(project: Project): readonly string[] {
 /** A README also changes into its own clone, which is no directory of the project. */
 function hasDirectory({ paths }: Project, directory: string): boolean {
   return paths.some((path) => path.startsWith(join(directory, '/')));
+}
+
+/** Finds the virtual environment of Python that has one of these programs. Nobody commits one. */
+export function findVirtualEnvironment(programs: readonly string[]): string | undefined {
+  return programs
+    .map((program) => resolve(program, '../..'))
+    .find((directory) => existsSync(join(directory, 'pyvenv.cfg')));
+}
+
+/** After these commands, `pip` installs into a new virtual environment at `path`. */
+export function listEnvironmentCommands(path: string): readonly string[] {
+  return [`python3 -m venv ${shellQuote(path)}`, `. ${shellQuote(`./${path}/bin/activate`)}`];
 }

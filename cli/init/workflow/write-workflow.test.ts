@@ -103,3 +103,25 @@ it('names the programs of the nodes that a runner lacks, in a step that fails wi
   const step = await execa('bash', ['-ec', readScripts(directory)[0]!], { reject: false });
   expect([step.exitCode, step.stdout]).toEqual([1, expect.stringContaining('kv-tool')]);
 });
+
+it('creates the virtual environment of the nodes, and says if nothing fills it', async () => {
+  const directory = await createRepository('python', {
+    'package.json': manifest,
+    '.venv/pyvenv.cfg': '',
+    'dtest.system.mjs': defineWith("command: '.venv/bin/kv-server'"),
+  });
+  const empty = await writeWorkflow({ directory, force: false });
+  expect(empty.open).toEqual([expect.stringContaining('the packages in .venv;')]);
+
+  writeFileSync(join(directory, 'requirements.txt'), 'kv-server==1.0\n');
+  const { build, open } = await writeWorkflow({ directory, force: true });
+  expect(build).toEqual([
+    'npm install',
+    'python3 -m venv .venv',
+    '. ./.venv/bin/activate',
+    'pip install -r requirements.txt',
+  ]);
+  expect(open).toEqual([]);
+  const workflow = readFileSync(join(directory, '.github/workflows/dtest.yml'), 'utf8');
+  expect(workflow).toContain('python-version');
+});

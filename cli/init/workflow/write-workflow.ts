@@ -13,7 +13,11 @@ import { shellQuote } from '../../../core/host/shell-quote.ts';
 import { readTextFile } from '../../../core/host/text-file.ts';
 import { systemFileNames } from '../../shared/system-file.ts';
 import { readProject } from '../sources/project.ts';
-import { findBuildCommands } from './build-steps.ts';
+import {
+  findBuildCommands,
+  findVirtualEnvironment,
+  listEnvironmentCommands,
+} from './build-steps.ts';
 import { type Workflow, formatWorkflow } from './format-workflow.ts';
 import { chooseStore, exemptFromIgnoring, findRepository, ignoreStore, isIgnored } from './git.ts';
 import { findPackages } from './packages.ts';
@@ -61,12 +65,19 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
   const runsPrograms = whyWorldUnsupported(system, 'local') === null;
   const needsBuild = runsPrograms && system.launch.go === undefined;
   const { dtest, packageCommands, included } = await provideDtest(root, needsBuild, options);
-  const build = [
-    ...packageCommands,
-    ...(needsBuild ? findBuildCommands(readProject(directory)) : []),
-  ];
   const started = [
     ...new Set(runsPrograms ? listNativeCommands(system).flatMap(listPrograms) : []),
+  ];
+  const isInProject = (program: string): boolean =>
+    isAbsolute(program) ? containsPath(root, program) : program.includes('/');
+  const ownPrograms = started
+    .filter(isInProject)
+    .map((each) => resolve(system.launch.cwd ?? directory, each));
+  const environment = findVirtualEnvironment(ownPrograms);
+  const build = [
+    ...packageCommands,
+    ...(environment === undefined ? [] : listEnvironmentCommands(relative(directory, environment))),
+    ...(needsBuild ? findBuildCommands(readProject(directory)) : []),
   ];
   const tools = build.flatMap((command) => listPrograms(['sh', '-c', command]));
   const usesGo = (system.launch.go ?? system.launch.goClient) !== undefined;
@@ -74,15 +85,11 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
     ['node', ...(usesGo ? ['go'] : []), ...tools, ...started],
     directory,
   );
-  const isInProject = (program: string): boolean =>
-    isAbsolute(program) ? containsPath(root, program) : program.includes('/');
   const programs = started.filter(
     (each) => !isInProject(each) && !isOfToolchain(each) && each !== process.execPath,
   );
   const inputs = [
-    ...(build.length === 0 ? started.filter(isInProject) : []).map((each) =>
-      resolve(system.launch.cwd ?? directory, each),
-    ),
+    ...(build.length === 0 ? ownPrograms : []),
     ...(readTextFile(join(directory, file)).includes("'.env'") ? [join(directory, '.env')] : []),
   ];
   const open = [
@@ -94,6 +101,11 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
       (each) =>
         `the version of ${each}, which this machine does not tell; add a step that installs one`,
     ),
+    ...(environment === undefined || tools.includes('pip')
+      ? []
+      : [
+          `the packages in ${relative(directory, environment)}; list them in requirements.txt, and run dtest init --ci --force`,
+        ]),
     ...(await describeIgnored(inputs, root)),
   ];
   const store = await chooseStore(directory);
