@@ -13,6 +13,10 @@ export interface Block {
   readonly example: string | undefined;
   /** The file that the block shows. */
   readonly file: string | undefined;
+  /** The name of what the reader must have already. See given.ts. */
+  readonly given: string | undefined;
+  /** The suite of tests that follows it. */
+  readonly suite: string;
   readonly varies: boolean;
   readonly isRun: boolean;
 }
@@ -45,6 +49,8 @@ export function readBlocks(page: string): Block[] {
       place: `${page}:${markdown.slice(0, index).split('\n').length}`,
       example: readComment('example'),
       file: readComment('file') ?? /^(?:\/\/|--) (\S+\.\w+)\n/.exec(text)?.[1],
+      given: readComment('given'),
+      suite: readComment('suite') ?? 'package',
       varies: comments.includes('<!-- varies -->'),
       isRun: readComment('not run') === undefined,
     };

@@ -7,6 +7,7 @@ import { expect, onTestFinished } from 'vitest';
 import { applyDiff } from '../../cli/testing/apply-diff.ts';
 import { copyInstallation, importInstalled } from '../../cli/testing/installation.ts';
 import { type Block, type Command, listCommands, readBlocks, splitArguments } from './blocks.ts';
+import { provideGiven } from './given.ts';
 import { shorten } from './shorten.ts';
 import { findExitCode, findMissingPiece } from './shown-output.ts';
 import { completeSnippet, isSnippet } from './snippets.ts';
@@ -18,11 +19,15 @@ export type Adapt = (line: string, earlierOutput: string) => string;
 const maxVerdictCode = 3;
 const debuggerInput = /(?<=^\(dlv\) ).*\n?/gm;
 
-export async function followPage(page: string, adapt: Adapt = (line) => line): Promise<void> {
+export async function followPage(
+  page: string,
+  adapt: Adapt = (line) => line,
+  suite = 'package',
+): Promise<void> {
   const reader = new Reader(adapt);
   for (const block of readBlocks(page)) {
     if (block.example !== undefined) reader.enterExample(block.example);
-    if (block.isRun) await reader.follow(block);
+    if (block.isRun && block.suite === suite) await reader.follow(block);
   }
 }
 
@@ -49,6 +54,7 @@ class Reader {
   }
 
   async follow(block: Block): Promise<void> {
+    if (block.given !== undefined) await provideGiven(block.given, this.#cwd);
     if (block.file !== undefined) this.#showFile(block, join(this.#cwd, block.file));
     else if (block.language === 'diff') applyDiff(this.#cwd, block.text);
     else if (block.language === 'json') JSON.parse(block.text);

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
+import { startTestRedis } from '../../campaign/queue/testing/redis.ts';
 import { importInstalled, resolveInstalled } from '../../cli/testing/installation.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
@@ -13,7 +14,28 @@ import { completeSnippet, isSnippet } from './snippets.ts';
 const canSimulate = whyMachineUnsupported() === null;
 const pages = ['README.md', ...listWrittenPages()];
 
-it.runIf(canSimulate).each(pages)('a reader can follow %s', (page) => followPage(page));
+const pageWithQueue = 'docs/campaigns.md';
+
+it.runIf(canSimulate).each(pages.filter((page) => page !== pageWithQueue))(
+  'a reader can follow %s',
+  (page) => followPage(page),
+);
+
+it.runIf(canSimulate && isInstalled('redis-server'))(
+  `a reader can follow ${pageWithQueue}`,
+  async () => {
+    await using redis = await startTestRedis();
+    let worker = '';
+    // The worker never ends by itself, so it runs beside the next command.
+    await followPage(pageWithQueue, (shown) => {
+      const line = shown.replace('redis://queue.example:6379', redis.url);
+      if (!line.includes('--queue')) return line;
+      if (worker !== '') return `${worker} & ${line}; code=$?; kill $!; exit $code`;
+      worker = line;
+      return 'true';
+    });
+  },
+);
 
 it.runIf(canSimulate && isInstalled('rustc'))('a reader can follow the Rust tutorial', () =>
   followPage('examples/rust-store/README.md'),
