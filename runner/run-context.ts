@@ -96,12 +96,13 @@ export interface LongWait {
   extend(hasRecovered?: () => Promise<boolean>): Promise<boolean>;
 }
 
-/** Returns the workload's generators, restricted to one key if the client ignores keys. */
+/** Returns the workload's generators, restricted to one key if the system may have no other. */
 export function getGenerators({
   test,
   start,
 }: Pick<RunContext, 'test' | 'start'>): Pick<Workload, 'generator' | 'finalGenerator'> {
-  return start.ignoresKeys ? onSingleObject(test.workload) : test.workload;
+  const hasOneKey = start.ignoresKeys || mayHaveOneObject(test);
+  return hasOneKey ? onSingleObject(test.workload) : test.workload;
 }
 
 /**

@@ -207,11 +207,11 @@ function chooseSize(system: System, swarm: Swarm | null): number {
 function planLoad(
   options: Choices,
   { concurrency, rate, keys, readRatio }: Load,
-  { traits, driver }: System,
+  { traits }: System,
   minClients: number,
 ): Load {
   // With one key, an async node has no baseline.
-  const minKeys = traits?.needsBaseline === true && driver.ignoresKeys === undefined ? 2 : 1;
+  const minKeys = traits?.mayIgnoreKeys === true ? 2 : 1;
   return {
     concurrency: options.concurrency ?? Math.max(concurrency, minClients),
     rate: options.rate ?? rate,

@@ -73,10 +73,11 @@ it.each([
   expect([result.valid, result.reason]).toEqual([valid, expect.stringMatching(reason)]);
 });
 
-it('a node that ignores keys is not blamed for the values of the baseline', async () => {
+it('a node that ignores keys is not blamed for the values of the baseline or of earlier keys', async () => {
   const fields = `nodes: 1, main(env) { let cell; env.serve(({ op, value }) => op === 'read' ? cell : void (cell = value)); }`;
+  const flags = '-w sim --time 2s --rate 500 --nemesis none';
   const run = async (keys: number) =>
-    (await json(`run -w sim --keys ${keys} ${briefly} --system`, saveNode('cell', fields))).valid;
+    (await json(`run ${flags} --keys ${keys} --system`, saveNode('cell', fields))).valid;
   expect([await run(2), await run(1)]).toEqual(['unknown', 'valid']);
 });
 

@@ -163,6 +163,8 @@ export interface SystemTraits {
   readonly targetsLeaderFirst?: boolean;
   /** A run begins with the baseline, which tests the client and the cluster without faults. */
   readonly needsBaseline?: boolean;
+  /** The nodes may keep a single object, and the driver cannot tell. `--keys 1` then never uses another key. */
+  readonly mayIgnoreKeys?: boolean;
   /** What to do if the baseline fails. Default: advice on the fields of a system file. */
   readonly baselineAdvice?: string;
   /** False if the default faults must not restart all nodes at once. */

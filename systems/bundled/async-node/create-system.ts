@@ -46,7 +46,8 @@ export async function createNodeSystem(
     main: 'bundle.cjs',
     files: toFiles(program, path),
   });
-  return { ...system, traits: { ...system.traits, needsBaseline: baseline, baselineAdvice } };
+  const traits = { ...system.traits, needsBaseline: baseline, baselineAdvice, mayIgnoreKeys: true };
+  return { ...system, traits };
 }
 
 function toFiles({ code, map }: BundleSource, path: string): Readonly<Record<string, string>> {
