@@ -37,8 +37,9 @@ export function acceptance(
     it.each(systems)('%s survives partitions, kills and pauses', async (system) => {
       const { directory, run } = createWorkspace(home, world);
       // Other variants may cut only a link between followers, which can be idle for as long as the cut lasts.
-      const faults = '--nemesis partition:isolate-leader,kill,pause --nemesis-interval 2s';
-      const json = await run(`register -s ${system} -n 3 -t 8s --rate 200 ${faults}`);
+      const faults = '--nemesis partition:isolate-leader,kill,pause --nemesis-interval 3s';
+      // A partition must outlast the timeout, or the leader's clients may send nothing during it.
+      const json = await run(`register -s ${system} -n 3 -t 11s --rate 200 --timeout 1s ${faults}`);
       expect(json.valid, json.reason).toBe('valid');
       for (const { fault, injected, effective } of json.faults) {
         expect([fault, injected > 0, effective > 0]).toEqual([fault, true, true]);
