@@ -17,7 +17,7 @@ export const clock: Nemesis = {
   variants: ['jump', 'drift'],
   requires: {
     mechanisms: { sim: 'the simulated monotonic clock', local: serverClock, docker: serverClock },
-    prerequisites: 'a bundled system, or the simulator',
+    prerequisites: 'a bundled algorithm, or the simulator',
     changes: 'clock',
   },
   unsupportedReason: (cluster) =>

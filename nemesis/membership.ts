@@ -27,7 +27,7 @@ export const membership: Nemesis = {
   name: 'membership',
   summary: 'removes or replaces members, or isolates the leader during a membership change',
   details: [
-    'A system file needs `membership` hooks, and then has the variants `one`, `leader` and `follower`. A bundled system can also add members if it has spare nodes, as with `--nodes 5 --set members=n1,n2,n3`.',
+    'A system file needs `membership` hooks, and then has the variants `one`, `leader` and `follower`. A bundled algorithm can also add members if it has spare nodes, as with `--nodes 5 --set members=n1,n2,n3`.',
   ],
   variants: [...nodeVariants, 'swap', 'torn', 'halfway', 'churn'],
   selection: { optInVariants: ['halfway', 'churn'] },

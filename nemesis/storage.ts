@@ -12,7 +12,7 @@ const byFiles = 'editing the data files of the node';
 export const diskMechanisms = { sim: 'the simulated disk', local: byVolume, docker: byVolume };
 export const fileMechanisms = { sim: 'the simulated disk', local: byFiles, docker: byFiles };
 export const diskPrerequisites =
-  'a bundled system, or loop devices (in `local`, these require root on Linux)';
+  'a bundled algorithm, or loop devices (in `local`, these require root on Linux)';
 
 /** Returns the target nodes. Throws if dtest cannot modify the files of one of them. */
 export function requireStorage(

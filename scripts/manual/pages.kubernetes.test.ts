@@ -1,3 +1,4 @@
+// cspell:ignore kubeconfig
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// cspell:ignore pyvenv
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
