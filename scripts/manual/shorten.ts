@@ -11,7 +11,9 @@ const shortFlags: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 /** Makes a test of seconds out of a command that a user would run for minutes or hours. */
 export function shorten(line: string): string {
   const [command = ''] = splitArguments(line) ?? [];
-  return Object.entries(shortFlags[command] ?? {}).reduce(
+  // A gate needs a confidence interval.
+  const flags = { ...shortFlags[command], ...(line.includes(' --fail-on ') && { rounds: '3' }) };
+  return Object.entries(flags).reduce(
     (text, [name, value]) =>
       `${text.replace(new RegExp(` --${name} \\S+`), '')} --${name} ${value}`,
     line,
