@@ -96,9 +96,9 @@ describe('benchmark charts', () => {
   });
 });
 
-it('a summary has the mean and the range', () => {
+it('a summary has the geometric mean and the range', () => {
   expect(summarizeRounds([1, null, 100, 10], (each) => each)).toEqual({
-    mean: 37,
+    mean: expect.closeTo(10),
     min: 1,
     max: 100,
   });
