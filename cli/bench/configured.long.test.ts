@@ -21,13 +21,13 @@ it('a benchmark takes its world and duration from the configuration, but not its
   const where = "system: 'null', world: 'sim', nodes: 2, time: '1s', seed: 7, store: 'kept'";
   const load = "quiet: true, concurrency: 3, nemesis: 'all'";
   const args = ['bench', '--concurrency', '2', '--rounds', '1', '--keys', '10'];
-  const { stdout, stderr } = await inProcess(project(`{ ${where}, ${load} }`), args);
+  const { stdout, stderr } = await inProcess(project(`{ ${where}, ${load} }`), [...args, '--json']);
   expect(stderr).toBe('');
-  expect(stdout).toContain('report     kept/bench-null/');
-  expect(stdout).toContain('world      local (nothing else is needed)');
-  const again =
-    'dtest bench null --nodes 2 --concurrency 2 --keys 10 --time 1s --rounds 1 --world local --seed 7';
-  expect(stdout).toContain(`reproduce  ${again}`);
+  expect(JSON.parse(stdout)).toMatchObject({
+    path: expect.stringMatching(/^kept\/bench-null\//),
+    command:
+      'dtest bench null --nodes 2 --concurrency 2 --keys 10 --time 1s --rounds 1 --world local --seed 7',
+  });
 });
 
 it('flags override the configuration', async () => {
