@@ -23,11 +23,11 @@ it('a benchmark takes its world and duration from the configuration, but not its
   const args = ['bench', '--concurrency', '2', '--rounds', '1', '--keys', '10'];
   const { stdout, stderr } = await inProcess(project(`{ ${where}, ${load} }`), [...args, '--json']);
   expect(stderr).toBe('');
-  expect(JSON.parse(stdout)).toMatchObject({
-    path: expect.stringMatching(/^kept\/bench-null\//),
-    command:
-      'dtest bench null --nodes 2 --concurrency 2 --keys 10 --time 1s --rounds 1 --world local --seed 7',
-  });
+  const { path, command } = JSON.parse(stdout) as { path: string; command: string };
+  expect(path).toContain('kept/bench-null/');
+  expect(command).toBe(
+    'dtest bench null --nodes 2 --concurrency 2 --keys 10 --time 1s --rounds 1 --world local --seed 7',
+  );
 });
 
 it('flags override the configuration', async () => {

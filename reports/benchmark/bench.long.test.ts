@@ -98,7 +98,7 @@ describe('benchmark charts', () => {
 
 it('a summary has the geometric mean and the range', () => {
   expect(summarizeRounds([1, null, 100, 10], (each) => each)).toEqual({
-    mean: expect.closeTo(10),
+    mean: expect.closeTo(10) as number,
     min: 1,
     max: 100,
   });

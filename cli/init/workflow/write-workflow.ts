@@ -93,19 +93,10 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
     ...(readTextFile(join(directory, file)).includes("'.env'") ? [join(directory, '.env')] : []),
   ];
   const open = [
-    ...programs.map(
-      (each) =>
-        `the nodes run ${each}, which a runner may lack; install it in the step of that name`,
-    ),
-    ...unpinned.map(
-      (each) =>
-        `the version of ${each}, which this machine does not tell; add a step that installs one`,
-    ),
+    ...describeMissingPrograms(programs, unpinned),
     ...(environment === undefined || tools.includes('pip')
       ? []
-      : [
-          `the packages in ${relative(directory, environment)}; list them in requirements.txt, and run dtest init --ci --force`,
-        ]),
+      : [describeEmptyEnvironment(relative(directory, environment))]),
     ...(await describeIgnored(inputs, root)),
   ];
   const store = await chooseStore(directory);
@@ -162,6 +153,26 @@ async function provideDtest(
     packageCommands: needsBuild ? commands : [],
     included: [tarball, ...(await exemptFromIgnoring(tarball, root))],
   };
+}
+
+function describeMissingPrograms(
+  programs: readonly string[],
+  unpinned: readonly string[],
+): string[] {
+  return [
+    ...programs.map(
+      (each) =>
+        `the nodes run ${each}, which a runner may lack; install it in the step of that name`,
+    ),
+    ...unpinned.map(
+      (each) =>
+        `the version of ${each}, which this machine does not tell; add a step that installs one`,
+    ),
+  ];
+}
+
+function describeEmptyEnvironment(path: string): string {
+  return `the packages in ${path}; list them in requirements.txt, and run dtest init --ci --force`;
 }
 
 async function describeIgnored(paths: readonly string[], root: string): Promise<string[]> {
