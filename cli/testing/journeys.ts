@@ -98,7 +98,11 @@ async function confirmFix(project: Project): Promise<void> {
   expect(project.read('junit.xml')).toContain('<failure');
   await project.run('cp -RL store/latest failed-run');
   const replay = 'dtest replay failed-run --times 4';
-  expect(await project.run(replay, 1)).toMatch(/failed \d of 4 times/);
+  const measured = await project.run(replay, 1);
+  // A repetition on a real cluster can be inconclusive, and is then no part of the rate.
+  const [, decided] = /failed [1-4] of (\d) times/.exec(measured) ?? [];
+  const [, inconclusive = 0] = /(\d)\s+more\s+had\s+no\s+verdict/.exec(measured) ?? [];
+  expect(Number(decided) + Number(inconclusive), measured).toBe(4);
   expect(await project.run(`${replay} --set reads=index`)).toMatch(
     /times before, and 0 of \d+ now/,
   );
