@@ -26,7 +26,7 @@ it('sharded --breed campaigns give the same result as one machine with more work
     await campaign({ ...small, shard: '2/2' }),
   ];
   expect(readResults(...parts)).toEqual(readResults(whole));
-}, 600_000);
+});
 
 it('--breed is rejected without a swarm', async () => {
   await expect(campaign({ ...small, swarm: 'off' })).rejects.toThrow('expected --breed with');

@@ -163,44 +163,40 @@ it.for([
   ['simulation', commands.run],
   ['campaign', commands.campaign],
   ['benchmark', commands.benchmark],
-] as const)(
-  'no command runs code from any string of a saved %s',
-  { timeout: 300_000 },
-  async ([kind, lines]) => {
-    const store = join(project, 'store');
-    const compare = () => Promise.reject(new Error('the command compares'));
-    const options = {
-      store,
-      hostname: '127.0.0.1',
-      port: 0,
-      remote: false,
-      watch: () => null,
-      compare,
-    };
-    await using server = await startServer(options);
-    using _ = await skipReports();
-    const tamperings = listTamperings(originals[kind]);
-    expect(tamperings.length).toBeGreaterThan(3);
-    for (const isSelected of tamperings) {
-      // A benchmark's report always draws, and it has no field that selects a system.
-      for (const payload of kind === 'benchmark' ? payloads.slice(0, 1) : payloads) {
-        let where = '';
-        unpack(originals[kind], (path, text) => {
-          if (!isSelected(path, text)) return text;
-          where = path;
-          return text.startsWith('dtest ') ? `${text} ${payload}` : payload;
-        });
-        for (const args of lines) {
-          pasteCommands((await dtest(...args, download)).stdout);
-          expect(existsSync(marker), `dtest ${args[0]} with ${payload} in ${where}`).toBe(false);
-        }
-        const page = await sendRequest(server.url, `/${download.replace('store', 'run')}`, {});
-        expect(page.status).toBe(200);
-        expect(existsSync(marker), `dtest serve with ${payload} in ${where}`).toBe(false);
+] as const)('no command runs code from any string of a saved %s', async ([kind, lines]) => {
+  const store = join(project, 'store');
+  const compare = () => Promise.reject(new Error('the command compares'));
+  const options = {
+    store,
+    hostname: '127.0.0.1',
+    port: 0,
+    remote: false,
+    watch: () => null,
+    compare,
+  };
+  await using server = await startServer(options);
+  using _ = await skipReports();
+  const tamperings = listTamperings(originals[kind]);
+  expect(tamperings.length).toBeGreaterThan(3);
+  for (const isSelected of tamperings) {
+    // A benchmark's report always draws, and it has no field that selects a system.
+    for (const payload of kind === 'benchmark' ? payloads.slice(0, 1) : payloads) {
+      let where = '';
+      unpack(originals[kind], (path, text) => {
+        if (!isSelected(path, text)) return text;
+        where = path;
+        return text.startsWith('dtest ') ? `${text} ${payload}` : payload;
+      });
+      for (const args of lines) {
+        pasteCommands((await dtest(...args, download)).stdout);
+        expect(existsSync(marker), `dtest ${args[0]} with ${payload} in ${where}`).toBe(false);
       }
+      const page = await sendRequest(server.url, `/${download.replace('store', 'run')}`, {});
+      expect(page.status).toBe(200);
+      expect(existsSync(marker), `dtest serve with ${payload} in ${where}`).toBe(false);
     }
-  },
-);
+  }
+});
 
 describe('a downloaded run', () => {
   const replaceField = (field: string, value: string) => (path: string, text: string) =>

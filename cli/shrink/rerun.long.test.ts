@@ -37,7 +37,7 @@ it('saves one run with the fault that matters, its rate, and a schedule that fai
   expect(readdirSync(dirname(failed))).toHaveLength(2 + Object.keys(otherFailures).length);
   expect(realpathSync(join(store, 'latest'))).toBe(resolve(directory, run.path));
   expect((await json(command, '--nemesis-file', schedulePath)).valid).toBe('invalid');
-}, 240_000);
+});
 
 it('keeps the best result when it is interrupted', async () => {
   const interrupt = new AbortController();
@@ -57,7 +57,7 @@ it('keeps the best result when it is interrupted', async () => {
     run: { valid: 'invalid' },
   });
   expect(shrunk).not.toHaveProperty('recurrence');
-}, 240_000);
+});
 
 it.each([
   ['existing', '--system FILE'],
