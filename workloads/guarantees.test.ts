@@ -5,6 +5,27 @@ import { type Script, runScript } from '../runner/testing/scripted-cluster.ts';
 const quiet = { nemesis: 'none', time: '60s', keys: 1 };
 const mismatch = { phase: 'fail', reason: 'mismatch', error: 'no' } as const;
 
+it('a lock with fencing tokens is asked for the lease that the checker assumes', async () => {
+  let holder = { token: 0, untilMs: 0 };
+  const script: Script = {
+    operations: ['acquire', 'release', 'guarded-write'],
+    respond(_, { op, value }, { nowMs }) {
+      if (op === 'acquire') {
+        if (holder.untilMs > nowMs) return mismatch;
+        const { leaseMs } = value as { leaseMs: number };
+        holder = { token: holder.token + 1, untilMs: nowMs + leaseMs };
+        return { phase: 'ok', value: holder.token };
+      }
+      const token = typeof value === 'number' ? value : (value as { token: number }).token;
+      if (token !== holder.token) return mismatch;
+      if (op === 'release') holder = { token, untilMs: 0 };
+      return { phase: 'ok', value };
+    },
+  };
+  const run = await runScript(script, { ...quiet, workload: 'lock', lease: '3s' });
+  expect(run.valid, run.reason).toBe('valid');
+});
+
 describe('a lock with only acquire and release', () => {
   function createLock({ checksOwner = true, isDurable = true }): Script {
     const holders = new Map<unknown, { readonly id: string; readonly untilMs: number }>();

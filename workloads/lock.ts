@@ -83,12 +83,12 @@ function releasesOthers({ concurrency }: WorkloadOptions, history: History): boo
 
 /**
  * Returns the lock keys, worker count and lease time for the lock workload. A lease lasts one
- * second unless `lockLeaseMs` is set or, without fencing, the checker is told its duration.
+ * second unless `lockLeaseMs` is set or the checker is told its duration.
  */
 export function getSectionOptions(options: WorkloadOptions): SectionOptions {
   const { fencing, lease } = options.checkerOptions ?? {};
   const isFenced = fencing !== 'none';
-  const stated = !isFenced && typeof lease === 'number' ? lease : undefined;
+  const stated = typeof lease === 'number' ? lease : undefined;
   const leaseMs = Number(stated ?? options.settings?.lockLeaseMs ?? defaultLeaseMs);
   return { locks: locksOf(options), workers: options.concurrency, leaseMs, isFenced };
 }
