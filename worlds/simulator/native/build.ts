@@ -1,6 +1,7 @@
 // Compiles the guest. A package has it prebuilt, if the machine that packed it could compile it.
 import { hash, randomUUID } from 'node:crypto';
 import {
+  appendFileSync,
   chmodSync,
   constants,
   copyFileSync,
@@ -40,6 +41,8 @@ export function buildGuest(): string {
     if (existsSync(prebuiltPath)) copyFileSync(prebuiltPath, temporary);
     else compileGuest(temporary);
     chmodSync(temporary, 0o755);
+    // Without a sync, a power loss could leave an empty guest in the cache for good.
+    appendFileSync(temporary, '', { flush: true });
     renameSync(temporary, path);
   }
   built = path;
