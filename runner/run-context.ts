@@ -96,7 +96,7 @@ export interface LongWait {
   extend(hasRecovered?: () => Promise<boolean>): Promise<boolean>;
 }
 
-/** Returns the workload's generators, restricted to one key if the system may have no other. */
+/** Returns the workload's generators, restricted to one key if the client or the nodes may ignore keys. */
 export function getGenerators({
   test,
   start,
@@ -121,7 +121,7 @@ export function createPhaseSource(
     clock,
     nowNs: recorder.nowNs,
     // Workloads move to other keys at a fault.
-    ...(!mayHaveOneObject(test) && { countFaults: recorder.countFaults }),
+    countFaults: recorder.countFaults,
     rng: rngOf(plan.seed, `operations/${label}`),
     workers: plan.concurrency,
     maxOps,

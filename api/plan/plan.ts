@@ -210,7 +210,7 @@ function planLoad(
   { traits }: System,
   minClients: number,
 ): Load {
-  // With one key, an async node has no baseline.
+  // With one key, an async node has no baseline and never gets another key.
   const minKeys = traits?.mayIgnoreKeys === true ? 2 : 1;
   return {
     concurrency: options.concurrency ?? Math.max(concurrency, minClients),

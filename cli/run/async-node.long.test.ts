@@ -75,7 +75,7 @@ it.each([
 
 it('a node that ignores keys is not blamed for the values of the baseline or of earlier keys', async () => {
   const fields = `nodes: 1, main(env) { let cell; env.serve(({ op, value }) => op === 'read' ? cell : void (cell = value)); }`;
-  const flags = '-w sim --time 2s --rate 500 --nemesis none';
+  const flags = '-w sim --time 2s --rate 500 --nemesis pause --nemesis-interval 500ms --seed 1';
   const run = async (keys: number) =>
     (await json(`run ${flags} --keys ${keys} --system`, saveNode('cell', fields))).valid;
   expect([await run(2), await run(1)]).toEqual(['unknown', 'valid']);

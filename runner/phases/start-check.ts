@@ -153,12 +153,12 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
   // Operations that a stateful generator does not know of would make its state wrong.
   const { hasCustomGenerator, probe, smokeTest } = test.workload;
   // So would a node that keeps one object for its own workload, unless the driver can tell.
-  const mayIgnoreKeys =
+  const mayKeepOwnObject =
     system.driver.ignoresKeys === undefined &&
     system.extensions?.workloads?.some(({ name }) => name === test.workload.name) === true;
   const hasNoBaseline =
     mayHaveOneObject(test) ||
-    ((hasCustomGenerator === true || mayIgnoreKeys) && (probe ?? smokeTest) === undefined);
+    ((hasCustomGenerator === true || mayKeepOwnObject) && (probe ?? smokeTest) === undefined);
   if (system.traits?.needsBaseline !== true || hasNoBaseline)
     return { notReady: null, presumesStandbys };
   say('baseline: testing the client and the cluster without faults');

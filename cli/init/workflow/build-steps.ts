@@ -51,7 +51,7 @@ function hasDirectory({ paths }: Project, directory: string): boolean {
   return paths.some((path) => path.startsWith(join(directory, '/')));
 }
 
-/** Finds the virtual environment of Python that has one of these programs. Nobody commits one. */
+/** Finds the Python virtual environment that has one of these programs. A runner must create it again. */
 export function findVirtualEnvironment(programs: readonly string[]): string | undefined {
   return programs
     .map((program) => resolve(program, '../..'))
