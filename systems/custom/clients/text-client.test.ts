@@ -41,6 +41,12 @@ describe('a line protocol', () => {
     },
   );
 
+  it('sends the lengths of the key and the value in a JSON request', async () => {
+    const client = tcp({ write: '{"key":{key},"sizes":[{keyLength},"{valueLength}"]}' });
+    const { raw } = await invoke(client, { ...write, value: 'née' }, await listen('n1', 'OK\n'));
+    expect(raw?.request).toBe('{"key":"k","sizes":[1,"4"]}');
+  });
+
   it('does not accept half a line from a node that then stops responding', async () => {
     const replies = ['12', '12', '1', ''];
     const node = await serve('n1', (socket) => {

@@ -120,8 +120,12 @@ type Values = Readonly<Record<string, Json>>;
 
 function render({ protocol }: TextClient, request: ParsedRequest, values: Values): string {
   const { body = '' } = request;
-  if (protocol === 'tcp' && body.startsWith('{"')) return renderRequest(request, values).body ?? '';
-  return substitute(body, values);
+  if (protocol !== 'tcp' || !body.startsWith('{"')) return substitute(body, values);
+  const lengths = {
+    keyLength: measureText('key', values),
+    valueLength: measureText('value', values),
+  };
+  return renderRequest(request, { ...values, ...lengths }).body ?? '';
 }
 
 /** A placeholder may be inside any kind of quotes, so no escaping would be right everywhere. */
@@ -132,11 +136,15 @@ function findUnsafeValue({ body = '' }: ParsedRequest, values: Values): string |
 
 function substitute(template: string, values: Values): string {
   return template.replaceAll(placeholder, (_, name: string) => {
-    if (name.endsWith('Length'))
-      return String(Buffer.byteLength(substitute(`{${name.replace('Length', '')}}`, values)));
+    if (name.endsWith('Length')) return String(measureText(name.replace('Length', ''), values));
     const value = values[name === 'numericKey' ? 'key' : name] ?? null;
     return typeof value === 'string' ? value : JSON.stringify(value);
   });
+}
+
+/** Returns the number of bytes in the text of a placeholder. */
+function measureText(name: string, values: Values): number {
+  return Buffer.byteLength(substitute(`{${name}}`, values));
 }
 
 /**
