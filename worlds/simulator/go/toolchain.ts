@@ -72,7 +72,8 @@ export function* prepareToolchain(toolchain: GoToolchain): Build<PreparedToolcha
   };
   const write = (name: string, text: string): string =>
     publish(name, (path) => {
-      writeFileSync(path, text);
+      // A power loss must not leave an empty file in a cache that is marked as tested.
+      writeFileSync(path, text, { flush: true });
       // Go does not index a file of the last two seconds, and then misses a package that is only in the overlay.
       utimesSync(path, 1, 1);
     });
