@@ -1,5 +1,6 @@
 // Runs before each test file.
 import { flushCompileCache } from 'node:module';
+import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { forgetSecrets } from '../secrets/mask.ts';
 import './resolve-package-name.ts';
@@ -15,5 +16,7 @@ delete process.env.GITHUB_ACTIONS;
 delete process.env.GITHUB_STEP_SUMMARY;
 // Files share a process, and the secrets of one would be masked in the next.
 forgetSecrets();
+// A test that timed out may have left the process in a directory that is now deleted.
+process.chdir(join(import.meta.dirname, '../..'));
 // Vitest kills its workers, so they would never write the cache for the processes that tests start.
 flushCompileCache();
