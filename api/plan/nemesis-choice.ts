@@ -12,9 +12,9 @@ import {
   type Topology,
   listFaultableRoles,
   listRoles,
-  mapNodeNames,
   mapNodeReferences,
 } from '../../core/system/roles.ts';
+import { formatAim } from '../../core/faults/planned-fault.ts';
 import type { Mode } from '../../core/run/run.ts';
 import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
@@ -154,11 +154,6 @@ function parseAim(text: string, scope: NemesisScope): Aim {
   };
 }
 
-function formatAim({ role, nodes, peerRole }: Aim, { topology }: NemesisScope): string {
-  const target = nodes?.map((node) => mapNodeNames(topology).get(node)).join() ?? role;
-  return [target, peerRole].filter((name) => name !== undefined).join('/');
-}
-
 function listRoleNames({ topology: { roles = [] } }: NemesisScope): string[] {
   return roles.map(({ name }) => name);
 }
@@ -193,12 +188,12 @@ function assertFitsRoles({ nemesis, variants, ...aim }: NemesisChoice, scope: Ne
   const { name, selection: { betweenRoles } = {} } = nemesis;
   if (aim.peerRole !== undefined && betweenRoles === undefined) {
     throw new UsageError(
-      `expected one role after the fault "${name}", got "${formatAim(aim, scope)}"`,
+      `expected one role after the fault "${name}", got "${formatAim(aim, scope.topology)}"`,
     );
   }
   if (nemesis.requires?.intercepts && scope.databases?.some(({ role }) => role === aim.role)) {
     throw new UsageError(
-      `expected a role that is not a database after the fault "${name}", got "${formatAim(aim, scope)}"; statement:CALLER/${aim.role ?? ''} disturbs the statements to it`,
+      `expected a role that is not a database after the fault "${name}", got "${formatAim(aim, scope.topology)}"; statement:CALLER/${aim.role ?? ''} disturbs the statements to it`,
     );
   }
   if (!meetsClients(nemesis, aim, scope)) {
@@ -214,7 +209,7 @@ function assertFitsRoles({ nemesis, variants, ...aim }: NemesisChoice, scope: Ne
     const what = [name, ...variants].join(':');
     const alternative = aim.role === undefined ? '' : `, or name its role (${aim.role})`;
     throw new UsageError(
-      `the fault "${what}" cannot target ${formatAim(aim, scope)}, because it chooses its own nodes; leave out the node${alternative}`,
+      `the fault "${what}" cannot target ${formatAim(aim, scope.topology)}, because it chooses its own nodes; leave out the node${alternative}`,
     );
   }
   for (const variant of variants) {
@@ -322,7 +317,7 @@ export function formatNemesisChoice(
   scope: NemesisScope,
 ): string[] {
   const defaults = listDefaultVariants(nemesis, aim, { ...scope, mode: 'safety' });
-  const target = formatAim(aim, scope);
+  const target = formatAim(aim, scope.topology);
   const roles = target === '' ? [] : [target];
   const isAll =
     variants.length === defaults.length && defaults.every((each) => variants.includes(each));

@@ -65,10 +65,13 @@ function listFaults({ parts, choices }: ResolvedTest, plan: Plan): Obligation[] 
   const known = getNemeses(parts.system);
   const reason = 'no conclusive run injected it';
   const isNamed = (kind: string): boolean => !namesFault(text, 'all') || namesFault(text, kind);
+  const isVariant = (kind: string, word: string): boolean =>
+    known[kind]?.variants.includes(word) === true;
   return plan.nemesis.flatMap((name) => {
-    const [kind = name, variant = ''] = name.split(':');
-    const isVariant = known[kind]?.variants.includes(variant) === true && namesFault(text, name);
-    if (isVariant) return oblige('fault', `${kind}:${variant}`, reason);
+    const [kind = name, ...details] = name.split(':');
+    const isAimed = details.length > 1 || details.some((each) => !isVariant(kind, each));
+    if (isAimed) return oblige('fault', name, 'it had no effect in any conclusive run');
+    if (details.length > 0 && namesFault(text, name)) return oblige('fault', name, reason);
     return { kind: 'fault', name: kind, isRequired: isNamed(kind), reason };
   });
 }

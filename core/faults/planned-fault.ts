@@ -1,5 +1,6 @@
 import type { Fault, Intensity } from './nemesis.ts';
 import type { NodeId } from '../cluster/node-id.ts';
+import { type Topology, mapNodeNames } from '../system/roles.ts';
 
 /** What the chooser needs to pick the targets and parameters of a fault. */
 export interface FaultAim {
@@ -18,6 +19,15 @@ export interface FaultAim {
   readonly intensity?: Intensity;
   /** The file that `corrupt` damages. */
   readonly file?: string;
+}
+
+/** Formats the roles or the node at which a fault is aimed, as `--nemesis` names them. Empty if there are none. */
+export function formatAim(
+  { role, nodes, peerRole }: Pick<FaultAim, 'role' | 'nodes' | 'peerRole'>,
+  topology: Topology,
+): string {
+  const target = nodes?.map((node) => mapNodeNames(topology).get(node)).join() ?? role;
+  return [target, peerRole].filter((name) => name !== undefined).join('/');
 }
 
 /** When a fault begins and ends. */

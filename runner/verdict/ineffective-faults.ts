@@ -1,6 +1,7 @@
 import type { FaultEffect, Plan } from '../../core/run/run.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type FaultKinds, blocksPeers } from '../../core/faults/fault-evidence.ts';
+import { formatAim } from '../../core/faults/planned-fault.ts';
 import {
   type Obligation,
   type RecordEntry,
@@ -21,38 +22,42 @@ export interface FaultFacts {
   readonly asked: readonly Obligation[];
 }
 
-/** Has an entry for each requested kind of fault, and for each variant that was requested alone. */
+/** Has an entry for each requested kind of fault, and for each one that was requested with a variant, a role or a node. */
 export function listFaultEvidence(facts: FaultFacts): RecordEntry[] {
   const { plan, assessment } = facts;
   const owed = listOwedFaults(facts);
   return assessment.faults.flatMap((effect): RecordEntry[] => {
     const entry = { kind: 'fault', name: effect.fault, isRequired: owed.includes(effect) } as const;
     if (effect.effective > 0)
-      return [{ ...entry, exercised: 1 }, ...listVariantEvidence(effect, facts)];
+      return [{ ...entry, exercised: 1 }, ...listDetailedEvidence(effect, facts)];
     const isIdle =
       facts.execution.areLinksIdle === true && blocksPeers(facts.nemeses, effect.fault);
     const explanation = `${explainNoEffect(plan, effect)}${isIdle ? `; ${idleLinks}` : ''}`;
     const open = { exercised: 0, reason: describeNoEffect(effect, facts), explanation };
-    // If only variants were asked for, they stand for their kind.
-    const variants = listVariantEvidence(effect, facts).filter(({ name }) =>
+    // If only such details were asked for, they stand for their kind.
+    const detailed = listDetailedEvidence(effect, facts).filter(({ name }) =>
       facts.asked.some((each) => each.name === name),
     );
-    if (variants.length === 0) return [{ ...entry, ...open }];
-    return variants.map((variant) => ({ ...variant, ...open }));
+    if (detailed.length === 0) return [{ ...entry, ...open }];
+    return detailed.map((each) => ({ ...each, ...open }));
   });
 }
 
-function listVariantEvidence({ fault }: FaultEffect, facts: FaultFacts): RecordEntry[] {
-  const { plan, assessment, windows, nemeses } = facts;
+function listDetailedEvidence({ fault }: FaultEffect, facts: FaultFacts): RecordEntry[] {
+  const { plan, assessment, windows, nemeses, asked } = facts;
   const variants = nemeses.get(fault)?.variants ?? [];
-  return variants
-    .filter((variant) => plan.nemesis.includes(`${fault}:${variant}`))
-    .map((variant) => {
-      const name = `${fault}:${variant}`;
+  return plan.nemesis
+    .filter((name) => name.startsWith(`${fault}:`))
+    .flatMap((name) => {
+      const detail = name.slice(fault.length + 1);
+      const isVariant = variants.includes(detail);
       const isOwn = (each: FaultWindow): boolean =>
-        each.fault === fault && each.variant === variant;
+        each.fault === fault &&
+        (isVariant ? each.variant === detail : listAims(each, plan).includes(detail));
       if (assessment.effective.some(isOwn))
         return { kind: 'fault', name, isRequired: false, exercised: 1 };
+      // The default faults are aimed at roles too, and `listUntried` reports a role that they all missed.
+      if (!isVariant && !asked.some((each) => each.name === name)) return [];
       const wasInjected = windows.some((each) => isOwn(each) && each.activeNs !== undefined);
       return createUntried(
         name,
@@ -60,6 +65,14 @@ function listVariantEvidence({ fault }: FaultEffect, facts: FaultFacts): RecordE
         'fault',
       );
     });
+}
+
+/** Lists what can follow the kind in the name of a fault that was aimed at a role or a node, such as `db` and `one:db`. */
+function listAims({ faultId, fault, variant }: FaultWindow, plan: Plan): string[] {
+  const planned = plan.faults[faultId];
+  if (planned?.kind !== fault) return [];
+  const aim = formatAim(planned, plan);
+  return [aim, `${variant ?? planned.variant}:${aim}`];
 }
 
 function describeNoEffect(effect: FaultEffect, { plan, windows }: FaultFacts): string {

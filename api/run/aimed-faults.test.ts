@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { campaign, run } from '../../index.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+const store = createSuiteDirectory();
+const options = { world: 'sim', nodes: 5, time: '12s', rate: 50, store } as const;
+const fourKills = 'kill:n1,kill:n2,kill:n3,kill:n4';
+skipReportsInFile();
+
+it.each(['kill:n2', 'kill:one:n2', 'kill:n1,pause:one:n2'])(
+  'a run is valid if %s has had an effect',
+  async (nemesis) => {
+    const { valid, reason } = await run({ ...options, workload: 'register', seed: 1, nemesis });
+    expect(valid, reason).toBe('valid');
+  },
+);
+
+it('a fault on one node does not stand for the same fault on another', async () => {
+  const result = await run({ ...options, workload: 'register', seed: 1, nemesis: fourKills });
+  const killed = result.plan.faults.flatMap(({ nodes = [] }) => nodes);
+  const spared = ['n1', 'n2', 'n3', 'n4'].filter((node) => !killed.includes(node));
+  expect(spared).toHaveLength(2);
+  expect(result).toMatchObject({
+    valid: 'unknown',
+    reason: `not tried: kill:${spared.join(', kill:')} (never injected)`,
+  });
+});
+
+it.each([
+  ['1..1', 'unknown'],
+  ['1..6', 'valid'],
+])(
+  'a campaign of the seeds %s, each of which kills two of four nodes, is %s',
+  async (seeds, valid) => {
+    const result = await campaign({
+      ...options,
+      systems: ['raft'],
+      workloads: ['register'],
+      swarm: 'off',
+      nemesisInterval: '5s',
+      nemesis: fourKills,
+      workers: 1,
+      seeds,
+    });
+    expect(result.valid).toBe(valid);
+  },
+);
