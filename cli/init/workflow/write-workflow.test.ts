@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { fence, initProject } from '../generate/testing/init-project.ts';
@@ -59,6 +59,17 @@ async function createRepository(name: string, contents: Record<string, string>):
 
 const defineWith = (fields: string): string => `import { defineSystem, http } from 'dtest';
 export default defineSystem({ name: 'kv', ${fields}, client: http({ read: 'GET /{key}' }) });`;
+
+it('writes a campaign on a Mac too, because the runner has Linux', async () => {
+  vi.stubEnv('DTEST_PLATFORM', 'macos');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const directory = await createRepository('mac', {
+    'package.json': manifest,
+    'dtest.tgz': '',
+    'dtest.system.mjs': defineWith("command: 'node kv.js'"),
+  });
+  expect(await writeWorkflow({ directory, force: false })).toMatchObject({ command: 'campaign' });
+});
 
 it('installs a workspace at its root, from a tarball that Git will commit', async () => {
   const root = await createRepository('workspace', {

@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { installation } from '../../../api/package-root.ts';
 import { findSystem } from '../../../api/registry/find-system.ts';
 import { whyWorldUnsupported } from '../../../api/worlds/compatibility.ts';
-import { listNativeCommands } from '../../../api/worlds/needs-linux.ts';
+import { listNativeCommands, needsLinux } from '../../../api/worlds/needs-linux.ts';
 import { containsPath } from '../../../core/host/contains-path.ts';
 import { UsageError } from '../../../core/failure.ts';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
@@ -60,7 +60,8 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
     throw new UsageError(
       `expected a system whose nodes a CI runner can start, but ${file} needs a cluster of yours; add \`dtest run\` to a job that reaches it`,
     );
-  const isSimulated = whyWorldUnsupported(system, 'sim') === null;
+  // The runner has Linux, even if this machine does not.
+  const isSimulated = whyWorldUnsupported(system, 'sim') === null || needsLinux(system);
   // dtest builds the images of a Compose project, and the package in `go`.
   const runsPrograms = whyWorldUnsupported(system, 'local') === null;
   const needsBuild = runsPrograms && system.launch.go === undefined;
