@@ -20,7 +20,7 @@ export function formatFaultsPage(): string {
     '## Faults',
     ...faults.flatMap((nemesis) => [`### ${nemesis.name}`, ...formatFault(nemesis)]),
     '## The faults of all',
-    '`--nemesis all` selects these faults in each world, as far as the system supports them. It includes `ambush` only with `--swarm wide`, which is the default of a campaign. It leaves out `clock` if the system may rely on clocks, which dtest assumes of your own program.',
+    '`--nemesis all` selects these faults in each world, as far as the system supports them. Except for the workload `api`, it includes `ambush` only with `--swarm wide`, which is the default of a campaign. It leaves out `clock` if the system may rely on clocks, which dtest assumes of your own program.',
     formatTerms(Object.entries(faultsInAll).map(([world, names]) => [world, codes(names)])),
     '## Aliases',
     'An alias selects the first of its faults that the world and the system support.',
