@@ -99,8 +99,8 @@ async function confirmFix(project: Project): Promise<void> {
   await project.run('cp -RL store/latest failed-run');
   const replay = 'dtest replay failed-run --times 4';
   const measured = await project.run(replay, 1);
-  // A repetition on a real cluster can be inconclusive, and is then no part of the rate.
-  const [, decided] = /failed [1-4] of (\d) times/.exec(measured) ?? [];
+  // A repetition on a real cluster is inconclusive in rare cases, and is then no part of the rate.
+  const [, decided] = /failed [1-4] of ([34]) times/.exec(measured) ?? [];
   const [, inconclusive = 0] = /(\d)\s+more\s+had\s+no\s+verdict/.exec(measured) ?? [];
   expect(Number(decided) + Number(inconclusive), measured).toBe(4);
   expect(await project.run(`${replay} --set reads=index`)).toMatch(
