@@ -1,7 +1,7 @@
 // Gets everything that the simulator needs into the container: an image, Node.js, and the programs for Linux.
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
@@ -35,6 +35,8 @@ export interface LinuxImage {
 }
 
 const nodeInImage = '/usr/local/bin/node';
+/** Node.js needs this library, which slim images lack. */
+const atomicLibrary = '/usr/lib/*-linux-gnu/libatomic.so.1';
 const compilerImage: ImageSpec = { kind: 'packages', packages: ['gcc', 'libc6-dev'] };
 
 /** Chooses the image for all systems of a command. Throws `UsageError` if there is none. */
@@ -84,9 +86,15 @@ async function prepareImage(
   }
   const environment = parseVariables(config.Env);
   if (reference === nodeImage) return { reference, node: nodeInImage, environment };
-  const node = await copyNode(nodeImage, context);
+  const node = await copyFromImage(nodeImage, nodeInImage, context);
+  const library = await copyFromImage(nodeImage, atomicLibrary, context);
+  const libraryPath = [environment.LD_LIBRARY_PATH, dirname(library)].filter(Boolean).join(':');
   const searchPath = `${environment.PATH ?? '/usr/local/bin:/usr/bin:/bin'}:${dirname(node)}`;
-  return { reference, node, environment: { ...environment, PATH: searchPath } };
+  return {
+    reference,
+    node,
+    environment: { ...environment, PATH: searchPath, LD_LIBRARY_PATH: libraryPath },
+  };
 }
 
 function parseVariables(entries: readonly string[] | null): Record<string, string> {
@@ -97,15 +105,19 @@ function parseVariables(entries: readonly string[] | null): Record<string, strin
   return Object.fromEntries(pairs);
 }
 
-/** Keeps Node.js for Linux in the cache. An image that added it to the user's would remain after each of their builds. */
-async function copyNode(image: string, context: ContainerContext): Promise<string> {
+/** Keeps a file of Node.js for Linux in the cache. An image that added it to the user's would remain after each of their builds. */
+async function copyFromImage(
+  image: string,
+  pattern: string,
+  context: ContainerContext,
+): Promise<string> {
   const { Id: id } = await context.engine.docker.getImage(image).inspect();
-  const path = join(getCacheDirectory(), 'linux-node', id.slice(-16), 'node');
+  const path = join(getCacheDirectory(), 'linux-node', id.slice(-16), basename(pattern));
   if (existsSync(path)) return path;
   mkdirSync(dirname(path), { recursive: true });
   // Another process may be doing the same.
   const temporary = `${path}.${randomUUID()}`;
-  await runTool(image, ['cp', nodeInImage, temporary], context);
+  await runTool(image, ['sh', '-c', `cp ${pattern} "$0"`, temporary], context);
   renameSync(temporary, path);
   return path;
 }
