@@ -4,8 +4,12 @@ import type { StartingNode } from '../../custom/peer.ts';
 /**
  * Finds the jars of a tarball, the public image, a Debian or RPM package, or Homebrew. Cassandra's
  * own script is bypassed, because it opens a fixed JMX port and sizes the heap for a whole machine.
+ * Cassandra 5.0 does not start on Java 25, so an installed Java 17 comes before the one on `PATH`.
  */
 const script = `
+for jdk in /usr/lib/jvm/*-17-*; do
+  [ -x "$jdk/bin/java" ] && JAVA_HOME=\${JAVA_HOME:-$jdk}
+done
 prefix=$(dirname "$(readlink -f "$(command -v cassandra || echo /usr/sbin/cassandra)")")/..
 for home in "$prefix" "$prefix/libexec" /opt/cassandra /usr/share/cassandra; do
   home=\${CASSANDRA_HOME:-$home}
