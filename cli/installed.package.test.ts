@@ -434,13 +434,13 @@ describe('installed without what is optional', () => {
 describe.runIf(isThorough)('with an unsupported Node.js version', () => {
   const platform = `${process.platform}-${process.arch}`;
 
-  it.runIf(platform === 'linux-x64')('the library says so on Node.js 22', async () => {
-    const cwd = await createProject('node 22');
-    await install(cwd, `node-${platform}@22.22.0`);
+  it.runIf(platform === 'linux-x64')('the library says so on Node.js 24', async () => {
+    const cwd = await createProject('node 24');
+    await install(cwd, `node-${platform}@24.21.0`);
     const node = join(cwd, `node_modules/node-${platform}/bin/node`);
     for (const program of ["import('dtest')", "require('dtest')"]) {
       const { stderr } = await user.run(node, ['--eval', program], { cwd });
-      expect(stderr).toContain('dtest: expected Node.js 24 or newer, got 22.22.0');
+      expect(stderr).toContain('dtest: expected Node.js 26 or newer, got 24.21.0');
     }
   });
 
@@ -454,7 +454,7 @@ describe.runIf(isThorough)('with an unsupported Node.js version', () => {
       const ended = await user.run(node, [join(directory, 'bin/dtest.js'), 'run'], {
         cwd: directory,
       });
-      const says = `dtest: expected Node.js 24 or newer, got ${version};`;
+      const says = `dtest: expected Node.js 26 or newer, got ${version};`;
       expect(ended).toMatchObject({ exitCode: 255, stdout: '' });
       expect(ended.stderr).toMatch(new RegExp(`^${says}[^\\n]+$`));
     },

@@ -20,11 +20,11 @@ it('dtest starts for a user without HOME, SHELL and an entry in /etc/passwd', as
 });
 
 it.for([bin, join(import.meta.dirname, '../index.ts')])(
-  'Node.js 22 is rejected by %s',
+  'Node.js 24 is rejected by %s',
   async (path) => {
-    const preload = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'22.1.0'})`;
+    const preload = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'24.1.0'})`;
     await expect(execa(process.execPath, ['--import', preload, path])).rejects.toThrow(
-      'dtest: expected Node.js 24 or newer, got 22.1.0; install one',
+      'dtest: expected Node.js 26 or newer, got 24.1.0; install one',
     );
   },
 );

@@ -12,7 +12,7 @@ import { createTar } from './tar.ts';
 /** Puts the clock library into the root directory of a container that is not running. */
 export async function putClockLibrary(container: Docker.Container, aheadMs: number): Promise<void> {
   const entry = { path: clockLibraryFile, mode: 0o755, content: buildClockLibrary(aheadMs) };
-  await container.putArchive(createTar([entry]), { path: '/' });
+  await container.putArchive(await createTar([entry]), { path: '/' });
 }
 
 /** Docker would replace the file, which running processes have mapped, so dtest writes to theirs itself. */

@@ -131,7 +131,7 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Docker
       place: spec.place,
       throttle: (device, perSecond) => throttleContainer(node.container(), device, perSecond),
       async put(path, content) {
-        const archive = createTar([{ path, mode: 0o644, content }]);
+        const archive = await createTar([{ path, mode: 0o644, content }]);
         for (const each of versions) await each.getContainer().putArchive(archive, { path: '/' });
       },
       async isAwake() {

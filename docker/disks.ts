@@ -104,7 +104,7 @@ async function startDiskHelper(
     content: await readFile(diskToolPath, 'utf8'),
   };
   const homes = [...volumes.keys()].map((id) => ({ path: `disks/${id}/`, mode: 0o755 }));
-  await container.putArchive(createTar([program, ...homes]), { path: '/' });
+  await container.putArchive(await createTar([program, ...homes]), { path: '/' });
   await container.start();
   return (id) =>
     (...args) =>

@@ -157,8 +157,8 @@ export async function createSystemContainer(
   let current = system.getProgram('first');
   let container = await docker.createContainer(toOptions(current));
   const containers = [container];
-  const put = (entries: readonly TarEntry[]): Promise<unknown> =>
-    container.putArchive(createTar(entries), { path: dirname(dataDir) });
+  const put = async (entries: readonly TarEntry[]): Promise<unknown> =>
+    container.putArchive(await createTar(entries), { path: dirname(dataDir) });
   // A third-party image may run as any user, and a new volume belongs to root. A volume that is also mounted
   // elsewhere keeps the owner and the mode that its contents came with.
   const isMountedOnce = system.mounts.volumes.every(

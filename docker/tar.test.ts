@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createTar } from './tar.ts';
 
-it('tar can extract an archive, with modes and arbitrary content', () => {
+it('tar can extract an archive, with modes and arbitrary content', async () => {
   using temporary = mkdtempDisposableSync(join(tmpdir(), 'dtest-tar-'));
   const directory = temporary.path;
   const long = 'ü'.repeat(70_000);
-  const archive = createTar([
+  const archive = await createTar([
     { path: 'data/', mode: 0o777 },
     { path: 'data/empty', mode: 0o600, content: '' },
     { path: 'data/long.txt', mode: 0o644, content: long },

@@ -1,3 +1,4 @@
+import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
 
 /** A file, or a directory if it has no content. */
@@ -8,12 +9,12 @@ export interface TarEntry {
 }
 
 /** Builds an archive for Docker's archive API. All entries belong to root. */
-export function createTar(entries: readonly TarEntry[]): Buffer {
+export function createTar(entries: readonly TarEntry[]): Promise<Buffer> {
   const archive = pack();
   for (const { path, mode, content } of entries) {
     const type = content === undefined ? 'directory' : 'file';
     archive.entry({ name: path, mode, type, mtime: new Date(0) }, Buffer.from(content ?? ''));
   }
   archive.finalize();
-  return archive.read() as Buffer;
+  return buffer(archive);
 }

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm run nightly
       # Users cannot update the bundled packages themselves. npm exits with 1 if any package is outdated.
@@ -52,10 +52,10 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-go@v7
         with:
-          go-version: '1.26'
+          go-version: '1.27'
       - run: sudo apt-get update && sudo apt-get install --yes gdb libaio-dev
       - run: npm ci
       # The stage long checks the style of the C sources, with the version of clang-format that formats them.
@@ -71,7 +71,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npx dtest run register
       - run: npm test

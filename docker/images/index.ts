@@ -14,7 +14,7 @@ import { type Build, buildImage, imageId, imageLabel, pullImage } from './pull-a
 import { contentTag } from './tags.ts';
 
 /** The base images to use if a registry is reachable. */
-const publicBase = { debian: 'debian:bookworm-slim', bundled: 'node:24-slim' };
+const publicBase = { debian: 'debian:bookworm-slim', bundled: 'node:26-slim' };
 
 export interface ReadyImage {
   readonly reference: string;

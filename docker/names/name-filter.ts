@@ -38,7 +38,7 @@ export async function startNameFilter(
     NetworkingConfig: { EndpointsConfig: { [network]: endpoint } },
   });
   const content = await readFile(join(import.meta.dirname, 'name-filter.pl'), 'utf8');
-  await container.putArchive(createTar([{ path: 'name-filter.pl', mode: 0o644, content }]), {
+  await container.putArchive(await createTar([{ path: 'name-filter.pl', mode: 0o644, content }]), {
     path: '/',
   });
   await container.start();

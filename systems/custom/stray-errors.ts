@@ -44,9 +44,9 @@ function installCapture(): void {
 }
 
 /** Passes an error without an owner on to the default handling. */
-function raise(error: Error): void {
+function raise(error: unknown): void {
   const listeners = process.listeners('uncaughtException');
-  for (const listener of listeners) listener(error, 'uncaughtException');
+  for (const listener of listeners) listener(error as Error, 'uncaughtException');
   if (listeners.length > 0) return;
   process.setUncaughtExceptionCaptureCallback(null);
   setImmediate(() => {

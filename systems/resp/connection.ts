@@ -29,7 +29,7 @@ export async function openResp(address: Address, timeoutMs: number): Promise<Res
     closed: undefined,
     waiting: undefined,
   };
-  socket.on('data', (chunk) => onData(state, chunk));
+  socket.on('data', (chunk: Buffer) => onData(state, chunk));
   socket.on('error', (error) => closeConnection(state, 'disconnected', error.message));
   socket.on('close', () => closeConnection(state, 'disconnected', closedByServer));
   socket.on('end', () => closeConnection(state, 'disconnected', closedByServer));

@@ -21,7 +21,7 @@ createServer({ noDelay: true }, (socket) => {
     Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString('latin1'),
   );
   socket.on('error', () => socket.destroy());
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     try {
       parser.push(chunk);
       let responses = '';

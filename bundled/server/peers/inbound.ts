@@ -98,7 +98,7 @@ function accept(listener: ListenerState, socket: Socket): void {
     return;
   }
   connections.add(connection);
-  socket.once('data', (chunk) => {
+  socket.once('data', (chunk: Buffer) => {
     const detected = detectTransport(chunk);
     if (detected !== null && detected !== options.transport) {
       warnTransportMismatch(listener, detected);

@@ -76,7 +76,7 @@ export function createConnection(options: ConnectionOptions): Connection {
     isHalfClosed: false,
     lastProgressMs: performance.now(),
   };
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     state.parser.push(chunk);
     serve(state);
     if (!updateBudget(state)) disconnect(state);

@@ -19,7 +19,7 @@ export async function startRelay(listen: Address, target: Address): Promise<Rela
   const server = createServer({ noDelay: true }, (near) => {
     const far = connect({ ...target, noDelay: true });
     pairs.push({ near, far });
-    near.on('data', (chunk) => sent.push(chunk));
+    near.on('data', (chunk: Buffer) => sent.push(chunk));
     near.on('error', () => far.destroy()).on('close', () => far.destroy());
     far.on('error', () => near.destroy()).on('close', () => near.destroy());
     near.pipe(far);

@@ -1,5 +1,5 @@
 # dtest's own host program on Node.js. The build context is put together by bundle.ts.
-ARG BASE=node:24-slim
+ARG BASE=node:26-slim
 FROM ${BASE}
 # For wall-clock faults where dtest cannot patch the processes of a container.
 RUN apt-get update -qq \

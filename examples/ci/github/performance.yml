@@ -30,7 +30,7 @@ jobs:
           fetch-depth: 2
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
       # Ubuntu 24.04 restricts them. Local nodes need them for fixed ports, and most for partitions.

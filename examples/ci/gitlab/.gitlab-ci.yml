@@ -1,5 +1,5 @@
 # Copy to the repository's root. Merge requests show the JUnit reports; everything else is an artifact.
-image: node:24
+image: node:26
 
 variables:
   SYSTEM: raft

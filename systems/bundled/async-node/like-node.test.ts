@@ -421,7 +421,7 @@ describe('the modules and globals of a simulated node', () => {
     const script = 'console.log(Object.getOwnPropertyNames(globalThis).join())';
     const source = `data:text/javascript,${script}`;
     const { stdout } = await execa(process.execPath, ['--import', source, '/dev/null']);
-    // Node.js 24 has no web storage, so libraries look for it before they use it.
+    // Older versions of Node.js have no web storage, so libraries look for it before they use it.
     const names = stdout.split(',').filter((name) => !name.endsWith('Storage'));
     expect(names).toContain('structuredClone');
     const probe: Probe<string[]> = (_, all) => all.filter((name) => !(name in globalThis));

@@ -43,10 +43,7 @@ describe('a simulated node refuses what would reach the real machine', () => {
     'used Atomics.wait': () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 1),
     'used Atomics.waitAsync': () =>
       Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0).value,
-    // Node.js 24 does not have it.
-    ...('Temporal' in globalThis && {
-      'used Temporal.Now.instant': () => String(globalThis.eval('Temporal.Now.instant()')),
-    }),
+    'used Temporal.Now.instant': () => String(Temporal.Now.instant()),
     'used assert.rejects': ({ require }) =>
       require('assert')
         .rejects(Promise.reject(new Error()))

@@ -1,4 +1,4 @@
-import { createServer as createHttp2Server } from 'node:http2';
+import { type ServerHttp2Stream, createServer as createHttp2Server } from 'node:http2';
 import { createRequire } from 'node:module';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
@@ -261,7 +261,7 @@ it.each([
   ['UNIMPLEMENTED at once', '12', 'fail'],
 ])('a write that is answered by %s', async (answer, status, phase) => {
   await using raw = createHttp2Server();
-  raw.on('stream', (stream) => {
+  raw.on('stream', (stream: ServerHttp2Stream) => {
     const headers = { ':status': 200, 'content-type': 'application/grpc' };
     const trailers = { 'grpc-status': status };
     stream.on('error', () => undefined).resume();

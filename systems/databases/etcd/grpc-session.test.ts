@@ -21,7 +21,7 @@ async function startSession(
   options: ServerOptions = {},
 ): Promise<{ session: GrpcSession; server: Http2Server }> {
   const server = createServer(options);
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined);
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));

@@ -18,7 +18,7 @@ async function stage() {
     sessions.add(session);
     session.on('close', () => sessions.delete(session));
   });
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined);
     stream.resume();
     stream.on('end', () => asked.push(stream));

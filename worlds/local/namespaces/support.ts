@@ -40,7 +40,7 @@ const notLinux: NamespaceProblem = {
   reason: 'network namespaces need Linux',
   remedy: 'run dtest in a Linux container (`dtest doctor` prints the command)',
   command: [
-    'docker run --rm -it --init --privileged -v "$PWD:/work" -w /work node:24 \\',
+    'docker run --rm -it --init --privileged -v "$PWD:/work" -w /work node:26 \\',
     "  sh -c 'apt-get update && apt-get install -y iproute2 iptables && bash'",
   ].join('\n'),
 };

@@ -21,9 +21,11 @@ export function installClocks({ wallMs, nowMs }: Host, refuse: Platform['refuse'
   useLocale(Date.prototype, ['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString']);
   useLocale(Number.prototype, ['toLocaleString']);
   useLocale(String.prototype, ['localeCompare'], 1);
-  const { Intl: original, Temporal } = globalThis as { Intl: object; Temporal?: object };
+  const original: object = Intl;
   defineLazily({ Intl: () => simulateIntl(original as Methods, wallMs) });
-  if (Temporal !== undefined) Reflect.set(Temporal, 'Now', createRefused('Temporal.Now', refuse));
+  // Node.js can be built without Temporal.
+  if (typeof Temporal === 'object')
+    Reflect.set(Temporal, 'Now', createRefused('Temporal.Now', refuse));
 }
 
 function simulateDate(wallMs: () => number): DateConstructor {

@@ -64,7 +64,7 @@ function createAcceptor(): Acceptor {
     session.on('error', () => undefined);
     session.setLocalWindowSize(windowBytes);
   });
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     stream.on('error', () => undefined);
     const peer = peers.get(remoteAddressKey(stream.session?.socket));
     if (peer === undefined || stream.destroyed) return;

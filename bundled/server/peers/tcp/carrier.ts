@@ -42,7 +42,7 @@ function wrapSocket(socket: Socket): OutboundConnection {
     waitingBytes: () => socket.writableLength,
     listen(onPong, onClose) {
       const reader = createFrameReader(1);
-      socket.on('data', (chunk) => {
+      socket.on('data', (chunk: Buffer) => {
         reader.push(chunk);
         try {
           for (let frame = reader.next(); frame !== null; frame = reader.next()) {
@@ -79,7 +79,7 @@ function accept(socket: Socket, peer: InboundPeer): void {
     }
   };
   let isRefused = false;
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     if (isRefused) return;
     peer.recordTraffic(0, chunk.length);
     try {
