@@ -37,7 +37,10 @@ export async function startCluster(
 
 function listNeeds({ plan, cluster, nemeses }: Test): SessionNeeds {
   // A world refuses to start if it cannot meet a need, which an optional fault must not cause.
-  const needed = plan.faults.filter(({ isOptional }) => isOptional !== true);
+  // A replay needs every fault of its record, including those that were optional in the first run.
+  const needed = plan.faults.filter(
+    ({ isOptional, isScheduled }) => isOptional !== true || isScheduled === true,
+  );
   // Statement proxies work on every machine, but end with the run.
   const hasOptionalProxies =
     !cluster.keep && collectFaultNeeds(plan.faults.map(({ kind }) => nemeses.get(kind))).statements;
