@@ -170,7 +170,7 @@ export default defineSystem({
     ['stop', 'exited with code 143'],
     ['pause', '[dtest] resumed'],
     ['ambush:kill', '[dtest] killed (it '],
-    ['ambush:power', '[dtest] lost power (it '],
+    ['ambush:power', '[dtest] lost power (after the sync of /data/raft.jsonl)'],
     ['ambush:pause', /paused \(it [^]*its backlog arrives/],
     ['ambush:isolate', 'its backlog arrives'],
     ['ambush:stall', / stalls? .*for \d+ ms \(it /],

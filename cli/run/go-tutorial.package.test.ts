@@ -6,7 +6,7 @@ import { followPage } from '../../scripts/manual/follow-page.ts';
 /** The lost value and the moment of the mistake depend on the version of Go. */
 function useOwnValues(line: string, earlierOutput: string): string {
   if (line.startsWith('grep'))
-    return line.replaceAll('16', /shrunk[^]*?but\s+write\s+(\d+)/.exec(earlierOutput)![1]!);
+    return line.replaceAll('61', /shrunk[^]*?but\s+write\s+(\d+)/.exec(earlierOutput)![1]!);
   return line.replace(/--debug \S+/, () => /--debug \S+/.exec(earlierOutput)![0]);
 }
 
