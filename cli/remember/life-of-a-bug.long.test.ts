@@ -170,7 +170,9 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     };
     try {
       use('old', 'DROP_ONE_IN=1');
-      await dtest(`run --system ./${system} --world sim --nemesis none --time 1s --ops-per-key 6`);
+      // The histories differ only if the first run reads a key whose write was dropped.
+      const flags = '--world sim --nemesis none --time 1s --ops-per-key 6 --seed 1';
+      expect((await dtest(`run --system ./${system} ${flags}`)).exitCode).toBe(1);
       use('new', 'EDITED');
       expect((await replay('latest', '--budget 1')).notes).toContain(
         'this replay read new/journal, but that run did not',
@@ -190,7 +192,9 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
         'import os, time, starter\ntime.sleep(len(os.environ["HOME"]) / 1000)\nstarter.start()\n',
       );
       const system = writeSystem('python', "'/usr/bin/python3', '-S', 'main.py'");
-      await dtest(`run --system ./${system} --world sim --nemesis none --time 1s --ops-per-key 6`);
+      // The histories differ only if the first run reads a key whose write was dropped.
+      const flags = '--world sim --nemesis none --time 1s --ops-per-key 6 --seed 1';
+      expect((await dtest(`run --system ./${system} ${flags}`)).exitCode).toBe(1);
       utimesSync(join(directory, 'starter.py'), 1e9, 1e9);
       execFileSync('/usr/bin/python3', ['-m', 'compileall', '-q', 'starter.py'], {
         cwd: directory,
