@@ -16,10 +16,16 @@ import {
 const createProject = setUpProjects();
 
 const server = readFileSync(join(examples, '../key-value/server.js'), 'utf8');
+const delayResponses = (delayMs: number): string =>
+  server.replace(
+    'async function handle(method, key, body) {',
+    `$&\n  await new Promise((resolve) => setTimeout(resolve, ${delayMs}));`,
+  );
 const files = {
   // The seed is fixed, so that the results are deterministic. Only `dtest run` reads the rate.
   'dtest.config.ts': 'export default { seed: 7, rate: 20 };\n',
-  'server.js': server,
+  // With a faster service, dtest is the bottleneck on a busy machine, and a gate is then inconclusive.
+  'server.js': delayResponses(60),
   'dtest.system.ts': `import { defineSystem, http } from 'dtest';
 export default defineSystem({
   name: 'files',
@@ -31,12 +37,7 @@ export default defineSystem({
 `,
 };
 const staleReads = { 'dtest.config.ts': "export default { seed: 7, reads: 'local' };\n" };
-const slowReads = {
-  'server.js': server.replace(
-    'async function load(key) {',
-    '$&\n  await new Promise((resolve) => setTimeout(resolve, 300));',
-  ),
-};
+const slowResponses = { 'server.js': delayResponses(300) };
 
 /** These variables shorten the workflows' commands without changing them. */
 const shortCampaign = {
@@ -138,7 +139,7 @@ describe.concurrent('with shorter times,', () => {
     expect(project.read('summary.md')).toContain('throughput&#60;-99%');
     expect(green.output).toContain('::notice title=dtest::No comment');
 
-    await commit(project, slowReads);
+    await commit(project, slowResponses);
     const red = await runWorkflow(project, 'performance.yml', {
       ...short,
       FAIL_ON: 'throughput<-10%',
