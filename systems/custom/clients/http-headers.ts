@@ -1,6 +1,8 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { Json } from '../../../core/json.ts';
 import { discoverInHeaders } from '../../../core/secrets/discover.ts';
+import { listGeneratedParts } from '../../../core/secrets/generated.ts';
+import { addSecret } from '../../../core/secrets/mask.ts';
 import { isSecretName } from '../../../core/secrets/positions.ts';
 import { assertMatches, isNumber, isString, recordOf, shape } from '../shapes.ts';
 
@@ -26,9 +28,12 @@ const resultShape = shape(
   recordOf(isString, isNumber, (value) => value === undefined),
 );
 
-/** A signature differs in every request, and masking all of them would take ever longer. */
-const maxLearnedSecrets = 64;
-const learnedSecrets = new WeakMap<object, Set<string>>();
+/**
+ * A signature differs in every request, and masking all of them would take ever longer. Each header
+ * has its own limit, so that a signature does not keep a renewed token from being masked.
+ */
+const maxValuesPerHeader = 64;
+const learnedValues = new WeakMap<object, Map<string, Set<string>>>();
 
 /** Returns the headers of a request. Throws if a function does, or returns an invalid header. */
 export function resolveHeaders(
@@ -38,8 +43,7 @@ export function resolveHeaders(
   if (typeof headers !== 'function') return headers ?? {};
   const result = headers(request);
   assertMatches(result, resultShape, 'the result of `headers`');
-  const learned = learnedSecrets.get(headers) ?? new Set();
-  learnedSecrets.set(headers, learned);
+  const learnedByName = learnedValues.getOrInsertComputed(headers, () => new Map());
   const values: Record<string, string> = {};
   for (const [name, given] of Object.entries(result)) {
     if (given === undefined) continue;
@@ -47,9 +51,25 @@ export function resolveHeaders(
     validateHeaderName(name);
     validateHeaderValue(name, value);
     values[name] = value;
-    if (!isSecretName(name) || learned.has(value) || learned.size >= maxLearnedSecrets) continue;
+    const learned = learnedByName.getOrInsertComputed(name, () => new Set());
+    if (learned.has(value) || learned.size >= maxValuesPerHeader) continue;
     learned.add(value);
-    discoverInHeaders({ [name]: value });
+    learnSecrets(name, value, request);
   }
   return values;
+}
+
+/**
+ * A computed header may repeat a part of its request, which is evidence. Unless its name is that of
+ * a secret, only what looks generated and comes from elsewhere is therefore masked.
+ */
+function learnSecrets(name: string, value: string, request: OutgoingRequest): void {
+  if (isSecretName(name)) {
+    discoverInHeaders({ [name]: value });
+    return;
+  }
+  const requestText = JSON.stringify(request);
+  for (const part of listGeneratedParts(value)) {
+    if (!requestText.includes(part)) addSecret(part);
+  }
 }
