@@ -5,7 +5,7 @@ import type { ErrorHandlers, Host } from '../host.ts';
 
 /** The same on every machine and version of Node.js, because libraries choose their code by it. */
 const identity = {
-  version: 'v24.0.0',
+  version: 'v26.0.0',
   platform: 'linux',
   arch: 'x64',
   title: 'node',
