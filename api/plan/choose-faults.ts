@@ -25,6 +25,7 @@ import {
   chooseNemeses,
   formatNemesisChoice,
   isAllFaults,
+  listNamedVariants,
   mergeChoices,
 } from './nemesis-choice.ts';
 import type { RunChoices } from './options.ts';
@@ -60,7 +61,10 @@ export function chooseFaults(
   options: FaultOptions,
   context: FaultPlanContext,
 ): FaultDraft & Pick<Plan, 'nemesisIntensity' | 'upgrade'> {
-  const draft = draftFaults(options, context);
+  const merged = draftFaults(options, context);
+  const { nemesis = 'default', schedule } = options;
+  const named = schedule === undefined ? listNamedVariants(nemesis, createScope(context)) : [];
+  const draft = { ...merged, nemesis: [...new Set([...merged.nemesis, ...named])] };
   const upgrade = chooseUpgrade(options.upgradeTo ?? [], context.parts.system, {
     ...context,
     ...draft,

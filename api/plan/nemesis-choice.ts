@@ -89,6 +89,20 @@ export function namesFault(text: string, name: string): boolean {
   return splitFaults(text).some((fault) => `${fault}:`.startsWith(`${name}:`));
 }
 
+/**
+ * Lists the variants that `--nemesis` names one by one. A plan must keep their names, because each is
+ * an obligation: `kill,kill:leader` selects the same faults as `kill`, but owes the kill of a leader.
+ */
+export function listNamedVariants(text: string, scope: NemesisScope): string[] {
+  const named = splitFaults(text)
+    .filter((part) => !['all', 'default', 'none'].includes(part))
+    .map((part) => parseFault(part, scope))
+    .filter(({ variants }) => variants.length === 1);
+  return removeExcludedFaults(named, text, scope.known).flatMap((choice) =>
+    formatNemesisChoice(choice, scope),
+  );
+}
+
 function splitFaults(text: string): string[] {
   return text
     .split(',')

@@ -1,5 +1,6 @@
 // Lists what a user has asked for, from the options and the system file alone.
 import { hasLogs } from '../../core/cluster/world-traits.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { OpName } from '../../core/history/event.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
@@ -9,6 +10,7 @@ import {
   listOpen,
   nameSize,
 } from '../../core/verdict/obligations.ts';
+import { faultAliases } from '../../nemesis/catalog.ts';
 import { getNemeses } from '../registry/parts.ts';
 import { namesFault } from './nemesis-choice.ts';
 import type { ResolvedTest } from './resolve-test.ts';
@@ -59,10 +61,14 @@ export function listReplayObligations(
 
 /** The faults of `all` are owed only together, because many have no effect on a given system. */
 function listFaults({ parts, choices }: ResolvedTest, plan: Plan): Obligation[] {
-  const { nemesis: text = 'default', schedule } = choices;
+  const { nemesis = 'default', schedule } = choices;
   // Each run answers for its own default faults, and for its schedule.
-  if (text.trim() === 'default' || schedule !== undefined) return [];
+  if (nemesis.trim() === 'default' || schedule !== undefined) return [];
   const known = getNemeses(parts.system);
+  const text = nemesis
+    .split(',')
+    .map((fault) => resolveAlias(fault.trim(), plan, known))
+    .join();
   const reason = 'no conclusive run injected it';
   const isNamed = (kind: string): boolean => !namesFault(text, 'all') || namesFault(text, kind);
   const isVariant = (kind: string, word: string): boolean =>
@@ -74,6 +80,15 @@ function listFaults({ parts, choices }: ResolvedTest, plan: Plan): Obligation[] 
     if (details.length > 0 && namesFault(text, name)) return oblige('fault', name, reason);
     return { kind: 'fault', name: kind, isRequired: isNamed(kind), reason };
   });
+}
+
+/** Replaces an alias, such as `latency`, with the first of its faults that the plan has. */
+function resolveAlias(fault: string, plan: Plan, known: Readonly<Record<string, Nemesis>>): string {
+  const [kind = fault, ...details] = fault.split(':');
+  if (Object.hasOwn(known, kind)) return fault;
+  const planned = new Set(plan.nemesis.map((name) => name.split(':')[0]));
+  const target = faultAliases[kind]?.find((each) => planned.has(each.split(':')[0]));
+  return [target ?? kind, ...details].join(':');
 }
 
 /** The other fields of a system file either start the nodes, or relax a check. */

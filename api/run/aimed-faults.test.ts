@@ -46,3 +46,34 @@ it.each([
     expect(result.valid).toBe(valid);
   },
 );
+
+it.each([
+  ['kill,kill:leader', 'not tried: kill:leader (never injected)'],
+  ['kill,crash:leader', 'not tried: kill:leader (never injected)'],
+  ['flaky,latency', 'not tried: flaky:slow (never injected)'],
+  ['all,latency', 'the fault "flaky" was never scheduled'],
+])('no other fault stands for the variant that %s names', async (nemesis, reason) => {
+  const result = await run({ ...options, workload: 'register', seed: 5, nemesis });
+  expect(result.valid).toBe('unknown');
+  expect(result.reason).toContain(reason);
+});
+
+it.each([
+  ['5..5', 'unknown'],
+  ['4..5', 'valid'],
+])(
+  'a campaign of the seeds %s that names a variant beside its kind is %s',
+  async (seeds, valid) => {
+    const result = await campaign({
+      ...options,
+      systems: ['raft'],
+      workloads: ['register'],
+      swarm: 'off',
+      nemesisInterval: '5s',
+      nemesis: 'kill,kill:leader',
+      workers: 1,
+      seeds,
+    });
+    expect(result.valid).toBe(valid);
+  },
+);

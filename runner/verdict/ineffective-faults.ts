@@ -26,6 +26,7 @@ export interface FaultFacts {
 export function listFaultEvidence(facts: FaultFacts): RecordEntry[] {
   const { plan, assessment } = facts;
   const owed = listOwedFaults(facts);
+  const isAsked = ({ name }: Obligation): boolean => facts.asked.some((each) => each.name === name);
   return assessment.faults.flatMap((effect): RecordEntry[] => {
     const entry = { kind: 'fault', name: effect.fault, isRequired: owed.includes(effect) } as const;
     if (effect.effective > 0)
@@ -35,11 +36,9 @@ export function listFaultEvidence(facts: FaultFacts): RecordEntry[] {
     const explanation = `${explainNoEffect(plan, effect)}${isIdle ? `; ${idleLinks}` : ''}`;
     const open = { exercised: 0, reason: describeNoEffect(effect, facts), explanation };
     // If only such details were asked for, they stand for their kind.
-    const detailed = listDetailedEvidence(effect, facts).filter(({ name }) =>
-      facts.asked.some((each) => each.name === name),
-    );
-    if (detailed.length === 0) return [{ ...entry, ...open }];
-    return detailed.map((each) => ({ ...each, ...open }));
+    const detailed = listDetailedEvidence(effect, facts).filter(isAsked);
+    const entries = detailed.length === 0 || isAsked(entry) ? [entry, ...detailed] : detailed;
+    return entries.map((each) => ({ ...each, ...open }));
   });
 }
 
