@@ -2,7 +2,7 @@ import { afterAll, expect, it } from 'vitest';
 import type { Op } from '../../core/history/event.ts';
 import { createFunctionClient } from './clients/function-client.ts';
 import { DefiniteFailure } from '../../core/history/definite-failure.ts';
-import type { Operations } from './operations.ts';
+import { DataLoss, type Operations } from './operations.ts';
 import { createClientOptions } from './testing/loopback.ts';
 import { oddServer } from './testing/odd-server.ts';
 import { withTransactions } from './transactions.ts';
@@ -20,6 +20,7 @@ function store(commit: () => unknown = () => undefined) {
     read: ({ key }, { connection }) => connection.get(key) ?? committed.get(key) ?? null,
     write({ key, value }, { connection }) {
       if (value === 'bad') throw new DefiniteFailure('no such value');
+      if (value === 'lost') throw new DataLoss('no such page');
       connection.set(key, value);
     },
     append: ({ key, value }, { connection }) =>
@@ -101,6 +102,13 @@ it('fails definitely if a step fails, and closes the connection to roll back', a
     { phase: 'fail', reason: 'refused', error: 'no such value' },
     { phase: 'ok', value: [['r', 1, null]] },
   ]);
+  expect(own.log).toEqual(['open', 'close', 'open', 'commit', 'close']);
+});
+
+it('reports the data that a step finds lost, and rolls back', async () => {
+  const own = store();
+  const [outcome] = await outcomesOf(own, txn(['w', 1, 'lost']), txn(['r', 1, null]));
+  expect(outcome).toMatchObject({ reason: 'data-loss', error: 'no such page' });
   expect(own.log).toEqual(['open', 'close', 'open', 'commit', 'close']);
 });
 

@@ -1,7 +1,7 @@
 import { addExact, isLargeInteger } from '../../core/exact-json.ts';
 import type { Key, Op } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { ClientTarget, Operations } from './operations.ts';
+import { type ClientTarget, type Operations, isDataLoss } from './operations.ts';
 import { formatError } from './outcomes.ts';
 
 const bankOperations = ['open-accounts', 'transfer', 'read-accounts'];
@@ -56,8 +56,8 @@ export function createTransactionFunction(
     try {
       await transaction.call(operations, run, node);
     } catch (error) {
-      if (answer === undefined) throw new RolledBack(formatError(error), { cause: error });
-      throw error;
+      if (answer !== undefined || isDataLoss(error)) throw error;
+      throw new RolledBack(formatError(error), { cause: error });
     }
     if (answer !== undefined) return answer;
     throw new Error('`transaction` returned before its steps were done: does it await them?');

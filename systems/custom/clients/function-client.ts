@@ -151,9 +151,9 @@ function handleError(
 ): Outcome {
   const message = describeError(error);
   if (isDefiniteFailure(error)) return rejectedOutcome(op, message);
-  if (isDataLoss(error)) return indeterminateOutcome(op, 'data-loss', message);
-  // A late response could otherwise arrive during the next operation.
+  // A late response could otherwise arrive during the next operation, or a transaction stay open.
   void disconnect(state);
+  if (isDataLoss(error)) return indeterminateOutcome(op, 'data-loss', message);
   state.isReachable = false;
   if (isRolledBack(error)) return failOutcome('refused', message);
   return indeterminateOutcome(op, isLate ? 'timeout' : 'unclear', message);
