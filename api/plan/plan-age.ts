@@ -22,15 +22,15 @@ type Age = Pick<SimulatedEnvironment, 'isStartSaved' | 'firstStartCrash'>;
 export function planAge(plan: Pick<Plan, 'seed' | 'faults'> & Topology): Age {
   const { seed } = plan;
   const saved = seed % seedsPerYoungCluster === 1 ? {} : ({ isStartSaved: true } as const);
+  const ownRole = listRoles(plan).find(({ nodes }) => nodes.includes('n1'));
+  const faults = plan.faults.filter(
+    ({ isScheduled, role = ownRole?.name, nodes = ['n1'] }) =>
+      isScheduled !== true && role === ownRole?.name && nodes.includes('n1'),
+  );
   const ways = (['kill', 'power'] as const).filter((way) =>
-    plan.faults.some(
-      ({ kind, variant, isScheduled }) =>
-        isScheduled !== true && (kind === 'ambush' ? variant : kind) === way,
-    ),
+    faults.some(({ kind, variant }) => (kind === 'ambush' ? variant : kind) === way),
   );
-  const isSpared = listRoles(plan).some(
-    ({ nodes, hasFaults }) => !hasFaults && nodes.includes('n1'),
-  );
+  const isSpared = ownRole?.hasFaults === false;
   if (seed % seedsPerCrash !== 0 || ways.length === 0 || isSpared) return saved;
   const kindOfCall = (seed / seedsPerCrash) % maxKindsOfCalls || maxKindsOfCalls;
   const losesPower = rngOf(seed, 'age').pick(ways) === 'power';
