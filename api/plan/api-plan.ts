@@ -110,12 +110,20 @@ function orderCycle(kinds: readonly NemesisChoice[], rng: Rng): NemesisChoice[] 
 /** Gives a plan one client, and a simulation in which only its faults disturb the nodes. Throws if an option rules that out. */
 export function adaptApiPlan(
   plan: Plan,
+  { launch: { databases = [] } }: System,
   { concurrency = 1 }: { readonly concurrency?: number | undefined },
 ): Plan {
   const { world, viaBalancer, mode, conditions } = plan;
   if (world === 'existing') {
     throw new UsageError(
       'expected a cluster that dtest starts, because the workload api sends every request that its description has; remove `addresses`',
+    );
+  }
+  // A statement proxy would give the nodes a route to it.
+  const external = databases.find(({ server }) => typeof server !== 'string');
+  if (external !== undefined) {
+    throw new UsageError(
+      `expected a database that dtest starts, because the workload api sends every request that its description has; remove \`url\` from the role ${external.role}`,
     );
   }
   const flag = [

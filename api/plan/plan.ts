@@ -141,7 +141,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...planQuietLoad(unchecked),
     ...planPromises({ workload, system }, { ...options, consistency }, unchecked),
   };
-  if (workload.name === apiWorkloadName) return adaptApiPlan(plan, options);
+  if (workload.name === apiWorkloadName) return adaptApiPlan(plan, system, options);
   assertFailFastSupported(plan, createChecker(plan, workload));
   return plan;
 }
