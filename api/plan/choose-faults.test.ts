@@ -49,3 +49,11 @@ it.each<[PlanChoices, string]>([
 ])('rejects %j', (choices, message) => {
   expect(() => planned(choices)).toThrow(message);
 });
+
+it('all restarts every node only if the system is designed for that', () => {
+  const listKinds = (system: string, nemesis: string) =>
+    planned({ system, nemesis, nodes: 3 }).nemesis;
+  expect(listKinds('raft', 'all')).toContain('restart');
+  expect(listKinds('galera', 'all')).not.toContain('restart');
+  expect(listKinds('galera', 'all,restart')).toContain('restart');
+});

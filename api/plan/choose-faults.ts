@@ -24,6 +24,7 @@ import {
   type NemesisScope,
   chooseNemeses,
   formatNemesisChoice,
+  findViolatedAssumption,
   isAllFaults,
   listNamedVariants,
   mergeChoices,
@@ -229,7 +230,7 @@ function createScope(context: FaultPlanContext): NemesisScope {
     aims: swarm?.isWide === true,
     hasNoLeader: system.traits?.hasNoLeader === true,
     hasPacketLinks: () => world === 'local' && usesNamespaces(system),
-    outside: (kind) => system.constraints?.violatedAssumption?.(kind, settings) ?? null,
+    outside: (kind) => findViolatedAssumption(system, kind, settings),
     impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),
     whyVariantImpossible: (fault) =>
       (world === 'sim' ? whySimulatedFaultUnsupported(system, fault) : null) ??

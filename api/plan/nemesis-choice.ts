@@ -14,6 +14,8 @@ import {
   listRoles,
   mapNodeReferences,
 } from '../../core/system/roles.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
 import { formatAim } from '../../core/faults/planned-fault.ts';
 import type { Mode } from '../../core/run/run.ts';
 import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../../nemesis/catalog.ts';
@@ -51,6 +53,18 @@ export interface NemesisScope {
   whyVariantImpossible?(fault: string): string | null;
   /** The workload's default faults, if it has any. */
   readonly usual?: readonly string[] | undefined;
+}
+
+/** Returns the assumption of a system that a kind of fault violates, or null. `all` leaves such a fault out. */
+export function findViolatedAssumption(
+  system: System,
+  kind: string,
+  settings: Settings,
+): string | null {
+  // By default, `restart` restarts all nodes at once.
+  if (kind === 'restart' && system.traits?.fullRestart === false)
+    return 'the system declares `fullRestart: false`';
+  return system.constraints?.violatedAssumption?.(kind, settings) ?? null;
 }
 
 /** The default faults, as far as they can be injected. */

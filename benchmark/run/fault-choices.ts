@@ -6,7 +6,7 @@ import type { PlannedFault } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { UsageError } from '../../core/failure.ts';
-import { parseNemesis } from '../../api/plan/nemesis-choice.ts';
+import { findViolatedAssumption, parseNemesis } from '../../api/plan/nemesis-choice.ts';
 import { whyFaultUnsupported, whyTooFewNodes } from '../../api/worlds/compatibility.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
@@ -44,8 +44,8 @@ export function parseFaultChoices(
   const isShared = otherRoles.every((other) => isDeepStrictEqual(other, roles));
   const topology = { nodes: Math.min(...nodes), roles: isShared ? roles : undefined };
   const outside = (kind: string): string | null => {
-    const clauses = subjects.map(({ settings }, at) =>
-      systems[at]?.constraints?.violatedAssumption?.(kind, settings),
+    const clauses = systems.map((system, at) =>
+      findViolatedAssumption(system, kind, subjects[at]?.settings ?? {}),
     );
     return clauses.find((clause) => typeof clause === 'string') ?? null;
   };
