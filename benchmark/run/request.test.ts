@@ -131,6 +131,12 @@ describe('an invalid request is rejected with a hint:', () => {
       'ycsb-a (zipf), ycsb-d (latest); set --distribution',
     ],
     ['a malformed objective', [], { slo: ['fast'] }, '--slo: expected a threshold like'],
+    [
+      'an objective under faults',
+      [],
+      { slo: ['p99<20ms'], nemesis: 'kill' },
+      'the search injects no faults',
+    ],
     ['a throughput objective', [], { slo: ['throughput>900'] }, 'the search determines the rate'],
     ['an objective the wrong way round', [], { slo: ['p99>20ms'] }, 'because less is better'],
     ['a setting of another system', ['raft'], { set: ['paxos.maxBatch=1'] }, 'to name one of raft'],

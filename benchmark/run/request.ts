@@ -66,6 +66,12 @@ export function parseBenchRequest(
   const entries = [...new Set(omitEmpty(options.workload))].map(mixNamed);
   const nodes = parseNodeCounts(options, systems);
   const faults = parseFaultChoices(options.nemesis, { world, systems, nodes, subjects });
+  const objectives = parseObjectives(options);
+  if (objectives.length > 0 && faults.some((fault) => fault !== null)) {
+    throw new UsageError(
+      'expected no --nemesis with --slo, because the search injects no faults; pass the rate that it finds as --rate, with --nemesis',
+    );
+  }
   assertKeyValueSystems(systems);
   for (const [at, system] of systems.entries()) {
     const settings = subjects[at]?.settings ?? {};
@@ -95,7 +101,7 @@ export function parseBenchRequest(
       min: minValueBytes,
       max: 1 << 20,
     }),
-    objectives: parseObjectives(options),
+    objectives,
     rounds: options.rounds ?? stages[0].rounds,
     budgetMs: options.rounds === undefined && isCompared ? budgetMs : null,
     timeoutMs: parseDuration(options.timeout, '--timeout'),
