@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { planAge } from './plan-age.ts';
 
+const common = { dependsOn: [], hasClients: true, hasFaults: true };
 const roles = [
-  { name: 'db', nodes: ['n1'], hasClients: false, hasFaults: true },
-  { name: 'web', nodes: ['n2', 'n3'], hasClients: true, hasFaults: true },
+  { ...common, name: 'db', kind: 'server', nodes: ['n1'], nodeNames: ['db'] },
+  { ...common, name: 'web', kind: 'quorum', nodes: ['n2', 'n3'], nodeNames: ['web-1', 'web-2'] },
 ] as const;
 
 it.each([
