@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClientTarget, defineSystem } from 'dtest';
+import { type ClientTarget, DefiniteFailure, defineSystem } from 'dtest';
 
 type Session = ClientTarget<{ cookie: string }>;
 interface Reply {
@@ -37,7 +37,9 @@ export default defineSystem({
       return { cookie: headers.get('set-cookie')?.split(';')[0] ?? '' };
     },
     read: async ({ key }, session) => (await call(session, `/kv/${key}`)).value,
-    write: ({ key, value }, session) => runTask(session, { key, to: value }),
+    async write({ key, value }, session) {
+      if (!(await runTask(session, { key, to: value }))) throw new DefiniteFailure('rejected');
+    },
     cas: ({ key, from, to }, session) => runTask(session, { key, from, to }),
   },
 });
