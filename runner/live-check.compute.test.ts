@@ -81,6 +81,13 @@ describe('a run with a violation', () => {
     },
   );
 
+  it('records a second of operations for its replay, even if it fails at once', async () => {
+    const checker: Checker = { ...noSeven(), isIrrevocable: () => true, check: () => invalid };
+    const { execution } = await runScript(withChecker(checker));
+    expect(execution.mainEndNs).toBeGreaterThanOrEqual(1e9);
+    expect(execution.mainEndNs).toBeLessThan(1.5e9);
+  });
+
   it('ends with --fail-fast although its stream has no result yet', async () => {
     const checker: Checker = {
       ...noSeven(),

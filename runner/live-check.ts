@@ -15,6 +15,11 @@ import { startLiveCheck } from './early-stop.ts';
 /** A longer search yields to the event loop, which virtual time does not allow. */
 export const maxStepsPerCheck = 40_000;
 const minIntervalMs = 500;
+/**
+ * A replay has only the operations before the stop. Nodes that have just started serve few, and a
+ * race among those recurs too rarely to confirm a fix. A longer wait would reach the first fault.
+ */
+const firstCheckMs = 1000;
 /** The scheduler and the garbage collector cause shorter pauses too. */
 const minPauseMs = 20;
 const nodeIntervalMs = 1000;
@@ -112,7 +117,7 @@ async function watchHistory(
   const isStreamEnough =
     plan.failFast === true && checker.stream && worldTraits[plan.world].hasVirtualTime;
   if (!checker.isIrrevocable || isStreamEnough) return false;
-  for (let intervalMs = 0; ;) {
+  for (let intervalMs = plan.failFast === true ? 0 : firstCheckMs; ;) {
     await clock.sleep(Math.max(minIntervalMs, intervalMs), signal);
     if (signal.aborted) return false;
     const startMs = recorder.nowNs() / 1e6;
