@@ -8,6 +8,10 @@ import { user } from './queues.ts';
  *
  * The wrapper of a system package changes the user and directory, so this calls the underlying
  * script, which execs the server. Any other server on PATH comes first.
+ *
+ * The first node creates the virtual host late in its boot, and a node that is joining at that
+ * moment never starts that host. The others therefore wait until the first accepts clients. A proxy
+ * accepts a connection even before that, but then closes it, so `read` must time out.
  */
 const start = `
 cd "$HOME" || exit
@@ -21,6 +25,11 @@ until epmd -names >/dev/null 2>&1; do sleep 0.1; done
 for registration in "$@"; do
   exec {mapper}<>/dev/tcp/127.0.0.1/$ERL_EPMD_PORT
   printf "$registration" >&$mapper
+done
+while [ -n "$FOUNDER" ]; do
+  (read -t 0.5 <"/dev/tcp/$FOUNDER") 2>/dev/null
+  [ $? -le 128 ] || break
+  sleep 0.2
 done
 exec rabbitmq-server`;
 
@@ -48,12 +57,15 @@ export function rabbitmqEnvironment({
   dataDir,
   host,
   ports,
+  start: startKind,
 }: StartingNode): Readonly<Record<string, string>> {
   const own = nodes[index] as Peer;
+  const founder = nodes[0] as Peer;
   // One scheduler without busy waiting, because several nodes share the machine.
   const schedulerFlags = '+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none +Q 4096 +P 65536';
   return {
     HOME: dataDir,
+    FOUNDER: index > 0 && startKind === 'first' ? `${founder.host}/${founder.port}` : '',
     ERL_EPMD_PORT: String(ports.mapper),
     ...(host === '0.0.0.0' ? {} : { ERL_EPMD_ADDRESS: host }),
     RUNNING_UNDER_SYSTEMD: 'true',
@@ -79,9 +91,8 @@ export function rabbitmqFiles({
   port,
   settings,
 }: StartingNode): Readonly<Record<string, string>> {
-  // Nodes do peer discovery one at a time, under a lock. The first finds no cluster however often
-  // it retries, and creates one. The file uses Erlang terms, because translating the newer format
-  // slows down every start.
+  // The first node finds no cluster however often it retries, and creates one. The file uses Erlang
+  // terms, because translating the newer format slows down every start.
   const config = `[{rabbit, [
   {tcp_listeners, [{"${host}", ${port}}]},
   {cluster_nodes, {[${nodes.map((each) => `'${erlangNodeName(each)}'`).join()}], disc}},
