@@ -16,8 +16,9 @@ import { startLiveCheck } from './early-stop.ts';
 export const maxStepsPerCheck = 40_000;
 const minIntervalMs = 500;
 /**
- * A replay has only the operations before the stop. Nodes that have just started serve few, and a
- * race among those recurs too rarely to confirm a fix. A longer wait would reach the first fault.
+ * The time of the first check, except with `--fail-fast`. A replay repeats only the operations before
+ * the stop. After a shorter time there are so few that a race recurs too rarely to confirm a fix.
+ * A longer time would delay the verdict and lengthen every replay.
  */
 const firstCheckMs = 1000;
 /** The scheduler and the garbage collector cause shorter pauses too. */

@@ -119,7 +119,7 @@ export function adaptApiPlan(
       'expected a cluster that dtest starts, because the workload api sends every request that its description has; remove `addresses`',
     );
   }
-  // A statement proxy would give the nodes a route to it.
+  // A statement proxy would give the isolated nodes a route to the user's own database.
   const external = databases.find(({ server }) => typeof server !== 'string');
   if (external !== undefined) {
     throw new UsageError(

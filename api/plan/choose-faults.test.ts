@@ -50,7 +50,7 @@ it.each<[PlanChoices, string]>([
   expect(() => planned(choices)).toThrow(message);
 });
 
-it('all restarts every node only if the system is designed for that', () => {
+it('--nemesis all includes restart only if the system survives a restart of all nodes', () => {
   const listKinds = (system: string, nemesis: string) =>
     planned({ system, nemesis, nodes: 3 }).nemesis;
   expect(listKinds('raft', 'all')).toContain('restart');

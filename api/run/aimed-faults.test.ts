@@ -28,26 +28,6 @@ it('a fault on one node does not stand for the same fault on another', async () 
 });
 
 it.each([
-  ['1..1', 'unknown'],
-  ['1..6', 'valid'],
-])(
-  'a campaign of the seeds %s, each of which kills two of four nodes, is %s',
-  async (seeds, valid) => {
-    const result = await campaign({
-      ...options,
-      systems: ['raft'],
-      workloads: ['register'],
-      swarm: 'off',
-      nemesisInterval: '5s',
-      nemesis: fourKills,
-      workers: 1,
-      seeds,
-    });
-    expect(result.valid).toBe(valid);
-  },
-);
-
-it.each([
   ['kill,kill:leader', 'not tried: kill:leader (never injected)'],
   ['kill,crash:leader', 'not tried: kill:leader (never injected)'],
   ['flaky,latency', 'not tried: flaky:slow (never injected)'],
@@ -59,21 +39,22 @@ it.each([
 });
 
 it.each([
-  ['5..5', 'unknown'],
-  ['4..5', 'valid'],
-])(
-  'a campaign of the seeds %s that names a variant beside its kind is %s',
-  async (seeds, valid) => {
-    const result = await campaign({
-      ...options,
-      systems: ['raft'],
-      workloads: ['register'],
-      swarm: 'off',
-      nemesisInterval: '5s',
-      nemesis: 'kill,kill:leader',
-      workers: 1,
-      seeds,
-    });
-    expect(result.valid).toBe(valid);
-  },
-);
+  // Each seed kills two of the four nodes.
+  [fourKills, '1..1', 'unknown'],
+  [fourKills, '1..6', 'valid'],
+  // Seed 4 kills the leader, and seed 5 does not.
+  ['kill,kill:leader', '5..5', 'unknown'],
+  ['kill,kill:leader', '4..5', 'valid'],
+])('a campaign with %s and the seeds %s is %s', async (nemesis, seeds, valid) => {
+  const result = await campaign({
+    ...options,
+    systems: ['raft'],
+    workloads: ['register'],
+    swarm: 'off',
+    nemesisInterval: '5s',
+    nemesis,
+    workers: 1,
+    seeds,
+  });
+  expect(result.valid).toBe(valid);
+});

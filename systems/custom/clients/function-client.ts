@@ -151,7 +151,7 @@ function handleError(
 ): Outcome {
   const message = describeError(error);
   if (isDefiniteFailure(error)) return rejectedOutcome(op, message);
-  // A late response could otherwise arrive during the next operation, or a transaction stay open.
+  // This rolls back a transaction, and keeps a late response from reaching the next operation.
   void disconnect(state);
   if (isDataLoss(error)) return indeterminateOutcome(op, 'data-loss', message);
   state.isReachable = false;

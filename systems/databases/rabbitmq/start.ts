@@ -10,8 +10,9 @@ import { user } from './queues.ts';
  * script, which execs the server. Any other server on PATH comes first.
  *
  * The first node creates the virtual host late in its boot, and a node that is joining at that
- * moment never starts that host. The others therefore wait until the first accepts clients. A proxy
- * accepts a connection even before that, but then closes it, so `read` must time out.
+ * moment never starts that host. The others therefore wait until the first, at `FOUNDER`, accepts
+ * clients. A proxy accepts every connection, but closes it if the node does not listen. Only a
+ * connection that stays open counts, which `read` reports as a timeout, with a status above 128.
  */
 const start = `
 cd "$HOME" || exit
