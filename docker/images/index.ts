@@ -77,14 +77,16 @@ async function ensureHelper(docker: Docker, report: Report): Promise<ReadyImage>
   return ensureOnDebian(docker, await readRecipe('helper'), report);
 }
 
-/** Builds a missing image on the public Debian image, or else on the bootstrapped one. */
 function ensureOnDebian(docker: Docker, recipe: Recipe, report: Report): Promise<ReadyImage> {
   return ensureBuilt(docker, recipe.tag, async () => {
-    const base = await chooseBaseImage(docker, publicBase.debian, report, () =>
-      ensureDebian(docker, report),
-    );
+    const base = await ensureDebianBase(docker, report);
     await build(docker, { ...recipe, base }, report);
   });
+}
+
+/** Resolves with the reference of the public Debian image, or else of the bootstrapped one. */
+export function ensureDebianBase(docker: Docker, report: Report): Promise<string> {
+  return chooseBaseImage(docker, publicBase.debian, report, () => ensureDebian(docker, report));
 }
 
 async function ensureBundled(docker: Docker, report: Report): Promise<ReadyImage> {

@@ -18,6 +18,8 @@ const givens: Readonly<Record<string, (directory: string) => unknown>> = {
     mkdirSync(join(directory, 'node_modules'), { recursive: true });
     symlinkSync(join(root, 'node_modules/@grpc'), join(directory, 'node_modules/@grpc'));
   },
+  'server.rs': (directory) =>
+    cpSync(join(root, 'examples/rust-store/server.rs'), join(directory, 'server.rs')),
   'a larger API': (directory) => {
     const operation = { responses: { 200: { description: 'Done' } } };
     const parameters = [{ name: 'id', in: 'path', required: true, schema: { type: 'string' } }];

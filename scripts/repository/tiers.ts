@@ -111,6 +111,7 @@ export const beyondGate: readonly string[] = [
     'docker/own-container',
     'docker/services/services',
     'nemesis/real-faults',
+    'scripts/manual/pages',
   ]),
   ...listFiles('long', [
     'api/evaluate/api/examine',
@@ -191,6 +192,7 @@ export const beyondGate: readonly string[] = [
     'reports/benchmark/bench.browser',
     'reports/benchmark/bench',
     'reports/html.browser',
+    'scripts/perf/commands',
     'systems/bundled/balancer',
     'systems/bundled/chord',
     'systems/bundled/create-system',
