@@ -2,9 +2,15 @@
 //
 // Diverse values would never meet at the same object, so the pools are tiny, and their first values are by
 // far the most frequent. Each decision, such as a value or the presence of a field, has a record of how
-// often its options were accepted. A refusal counts against all decisions of its request, but only a wrong
+// often its options were accepted. Most refusals count against all decisions of a request, but only a wrong
 // one keeps failing. Nothing here knows a service or an operation.
-import type { ApiOperation, Leaf, Shape } from '../../core/api/description.ts';
+import {
+  type ApiAnswer,
+  type ApiOperation,
+  type Leaf,
+  type Shape,
+  isAccepted,
+} from '../../core/api/description.ts';
 import type { Json } from '../../core/json.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import { type KnownValue, type KnownValues, type Label, estimateRelation } from './known-values.ts';
@@ -60,6 +66,8 @@ export interface Draft {
   readonly operation: ApiOperation;
   readonly args: Json;
   readonly scores: readonly Score[];
+  /** The scores of the parameters that name its object. */
+  readonly identifiers: readonly Score[];
   readonly leaves: readonly DrawnLeaf[];
   /** Whether it needs the identifier of an object that does not exist yet. */
   readonly isPremature: boolean;
@@ -70,6 +78,7 @@ interface Drawing {
   /** The probability of an optional field. At 0, the request is plain: short lists and the commonest values. */
   readonly fullness: number;
   readonly scores: Score[];
+  readonly identifiers: Score[];
   readonly leaves: DrawnLeaf[];
   isPremature: boolean;
 }
@@ -90,7 +99,14 @@ export class ArgumentSource {
   }
 
   draw(operation: ApiOperation, fullness: number): Draft {
-    const drawing: Drawing = { operation, fullness, scores: [], leaves: [], isPremature: false };
+    const drawing: Drawing = {
+      operation,
+      fullness,
+      scores: [],
+      identifiers: [],
+      leaves: [],
+      isPremature: false,
+    };
     const args = this.#drawShape(
       operation.shape,
       { slot: operation.name, name: '', path: [] },
@@ -99,14 +115,17 @@ export class ArgumentSource {
     return { ...drawing, args };
   }
 
-  learn({ operation, scores, leaves }: Draft, isAccepted: boolean): void {
-    for (const score of new Set(scores)) {
+  learn({ operation, scores, identifiers, leaves }: Draft, answer: ApiAnswer): void {
+    const wasAccepted = isAccepted(answer);
+    // A guessed identifier explains a 404. A value that shared the blame by chance would hardly be drawn again.
+    const guesses = identifiers.filter(({ accepted }) => accepted === 0);
+    for (const score of new Set(answer.status === 404 && guesses.length > 0 ? guesses : scores)) {
       score.tried++;
-      score.accepted += Number(isAccepted);
+      score.accepted += Number(wasAccepted);
     }
     for (const { place, literal, known, isRare = false } of leaves) {
-      if (known !== undefined) known.refusals = isAccepted ? 0 : known.refusals + 1;
-      if (!isAccepted || operation.isRead) continue;
+      if (known !== undefined) known.refusals = wasAccepted ? 0 : known.refusals + 1;
+      if (!wasAccepted || operation.isRead) continue;
       const value = known !== undefined && known.reference === undefined ? known.value : literal;
       if (typeof value === 'string' || typeof value === 'number')
         this.#known.addLiteral(place.name, value);
@@ -123,6 +142,7 @@ export class ArgumentSource {
         ...draft,
         args: replaceAt(draft.args, place.path, value),
         scores: [this.#getScore(place.slot, key)],
+        identifiers: [],
         leaves: [{ place, shape, literal: value, isRare: true }],
       }));
   }
@@ -198,34 +218,36 @@ export class ArgumentSource {
     const { operation } = drawing;
     const plainCount = (shape.examples?.length ?? 0) + plainValues;
     const literals = listLiterals(shape).slice(0, drawing.fullness === 0 ? plainCount : undefined);
-    const isAccepted = ({ key }: { key: string }): boolean =>
+    const hasBeenAccepted = ({ key }: { key: string }): boolean =>
       this.#getScore(place.slot, key).accepted > 0;
     const refused = literals.filter(
-      (each) => !isAccepted(each) && this.#getScore(place.slot, each.key).tried > 0,
+      (each) => !hasBeenAccepted(each) && this.#getScore(place.slot, each.key).tried > 0,
     );
     // A field that refuses most values takes the words of a language, of which none is rare.
     const isSelective = shape.type === 'word' && 2 * refused.length > literals.length;
     const options: Option<Json | readonly KnownValue[]>[] = literals.map((each) =>
-      isSelective && isAccepted(each) ? { ...each, prior: Math.max(each.prior, 0.4) } : each,
+      isSelective && hasBeenAccepted(each) ? { ...each, prior: Math.max(each.prior, 0.4) } : each,
     );
     for (const source of shape.type === 'boolean' ? [] : this.#known.list()) {
       const values = source.values.filter(({ value }) => fits(value, shape));
       const relation = estimateRelation(place, operation, source);
       // The names may mislead, so an identifier in a URL sometimes comes from any answer.
       const guess = shape.type === 'name' && !source.isSent ? 0.02 : 0;
-      const prior = Math.max(relation, isAccepted(source) ? 1 : guess);
+      const prior = Math.max(relation, hasBeenAccepted(source) ? 1 : guess);
       const isAlive = values.some(({ refusals }) => refusals < 3);
       if (values.length > 0 && prior > 0)
         options.push({ key: source.key, value: values, prior: isAlive ? prior : prior / 20 });
     }
     const chosen = this.#choose(place.slot, options, drawing);
+    if (place.path[0] === 'params')
+      drawing.identifiers.push(this.#getScore(place.slot, chosen.key));
     if (literals.some(({ key }) => key === chosen.key)) {
       const triedLiterals = literals.reduce(
         (sum, { key }) => sum + this.#getScore(place.slot, key).tried,
         0,
       );
       // The refusals may have had another cause, such as a missing parent, so some attempts continue.
-      const isFutile = shape.type === 'name' && !literals.some(isAccepted);
+      const isFutile = shape.type === 'name' && !literals.some(hasBeenAccepted);
       drawing.isPremature ||= isFutile && this.#rng.float() > 0.2 + 3 / triedLiterals;
       drawing.leaves.push({ place, shape, literal: chosen.value as Json });
       return chosen.value as Json;

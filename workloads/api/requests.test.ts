@@ -23,3 +23,25 @@ it('consecutive runs reach every group of a large API, however small it is', asy
   }
   expect([...sent].sort()).toEqual(Object.keys(sizes));
 });
+
+it('a value is not blamed for the 404 of a guessed identifier', async () => {
+  const field = (name, shape) => ({ name, shape, presence: 'required' });
+  const record = (...fields) => ({ kind: 'record', fields });
+  const shape = record(
+    field('params', record(field('id', { kind: 'leaf', type: 'integer' }))),
+    field('body', record(field('done', { kind: 'leaf', type: 'boolean' }))),
+  );
+  const operation = { name: 'PUT', group: 'jobs', path: ['jobs', '{}'], isRead: false, shape };
+  for (let seed = 1; seed <= 20; seed++) {
+    const source = new RequestSource([operation], rngOf(seed, 'test'), { isEven: true });
+    const stored: boolean[] = [];
+    for (let id = 0; id < 200; id++) {
+      await source.write(({ args: { params, body } }) => {
+        if (params.id === 3) stored.push(body.done);
+        return Promise.resolve({ id, answer: { status: params.id === 3 ? 200 : 404, body: {} } });
+      });
+    }
+    const share = stored.filter(Boolean).length / stored.length;
+    expect(Math.min(share, 1 - share), `seed ${seed}`).toBeGreaterThan(0.3);
+  }
+});

@@ -93,7 +93,7 @@ export class RequestSource {
         if (draft.isPremature || sent.has(text) || this.#earlierReads.has(text)) continue;
         const isFirst = sent.add(text).size === 1 || turn === 0;
         const { answer } = await send(request);
-        this.#arguments.learn(draft, isAccepted(answer));
+        this.#arguments.learn(draft, answer);
         if (isAccepted(answer) || (isFirst && answer.status !== 0)) found.set(text, request);
       }
     }
@@ -128,7 +128,7 @@ export class RequestSource {
     const { operation } = draft;
     const { id, answer } = await send(toRequest(draft));
     const wasAccepted = isAccepted(answer);
-    this.#arguments.learn(draft, wasAccepted);
+    this.#arguments.learn(draft, answer);
     if (wasAccepted) this.#known.addAnswer(operation, id, answer);
     // It may stream or block, and each further attempt would cost a timeout.
     if (answer.status === 0) this.#weights.delete(operation);
