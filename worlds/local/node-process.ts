@@ -5,7 +5,7 @@ import type { NodeExit } from '../../core/cluster/incarnation.ts';
 import { withDeadline } from '../shared/wait.ts';
 import { ProcessFamily } from './process-family.ts';
 import { type ProcessLister, freezeAndKill } from './process-tree.ts';
-import { terminateGroups } from './process-group.ts';
+import { terminateGroups, waitUntilReaped } from './process-group.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 import type { RecordedProcess } from './run-record.ts';
 import { createLineStreams } from './standard-lines.ts';
@@ -31,6 +31,8 @@ export interface NodeProcess {
   terminate(): Promise<boolean>;
   /** Sends SIGKILL to all processes of the node, and resolves when all have exited. */
   kill(beforeKill?: (list: ProcessLister) => Promise<void>): Promise<void>;
+  /** After its exit, waits until the PIDs of the node's other processes are free too. */
+  waitUntilReaped(): Promise<void>;
 }
 
 export interface NodeProcessOptions {
@@ -81,13 +83,17 @@ export function spawnNodeProcess({
   const list: ProcessLister = () => family.list(hasExited ? undefined : group);
   // A wrapper shell exits immediately on SIGTERM, but the program still gets its grace period.
   let terminated = Promise.resolve(true);
+  const killedGroups: number[] = [];
+  const killAll = async (leader: number, beforeKill?: Parameters<NodeProcess['kill']>[0]) => {
+    killedGroups.push(...(await freezeAndKill(list, [leader], beforeKill)));
+  };
   // Kills whatever a dead node leaves behind. It is safe to signal the group only now: its ID
   // is reserved while it has members, and may be reused once it has none.
   const gone = new Promise<void>((resolve, reject) => {
     child.nodeChildProcess.once('exit', () => {
       hasExited = true;
       if (group === undefined) resolve();
-      else terminated.then(() => freezeAndKill(list, [group])).then(resolve, reject);
+      else terminated.then(() => killAll(group)).then(resolve, reject);
     });
   });
   gone.catch(() => undefined);
@@ -118,9 +124,14 @@ export function spawnNodeProcess({
     kill: async (beforeKill) => {
       if (group === undefined) return;
       isStopped ||= !hasExited;
-      if (!hasExited) await freezeAndKill(list, [group], beforeKill);
+      if (!hasExited) await killAll(group, beforeKill);
       const message = `expected process ${group} to exit after SIGKILL within ${killDeadlineMs} ms`;
       await withDeadline(gone, killDeadlineMs, () => new Error(message));
+    },
+    waitUntilReaped: async () => {
+      if (group === undefined) return;
+      await gone;
+      await waitUntilReaped(killedGroups);
     },
   };
 }

@@ -88,14 +88,18 @@ export interface NodeRecords {
 }
 
 /** Starts a node's process, with retries, and returns the state that tracks it. */
-export function activate(options: LocalNodeOptions, records: NodeRecords): Activation {
+export function activate(
+  options: LocalNodeOptions,
+  records: NodeRecords,
+  previous: NodeProcess | undefined,
+): Activation {
   const activation: Activation = {
     isStarting: true,
     isKilled: false,
     child: undefined,
     started: Promise.resolve(),
   };
-  activation.started = startWithRetries(activation, options, records).finally(() => {
+  activation.started = startWithRetries(activation, options, records, previous).finally(() => {
     activation.isStarting = false;
   });
   return activation;
@@ -109,11 +113,13 @@ async function startWithRetries(
   activation: Activation,
   options: LocalNodeOptions,
   records: NodeRecords,
+  previous: NodeProcess | undefined,
 ): Promise<void> {
   const { logPath, incarnations } = records;
   const { id, directory, startIn = directory, listens, exchange } = options;
   const kind = incarnations.getNextKind();
   const { command, environment, files } = options.getProgram(kind);
+  await previous?.waitUntilReaped();
   await records.erasedLogs.copyFiles();
   await writeFiles(dataDirOf(directory), files);
   for (let attempt = 1; ; attempt++) {

@@ -70,6 +70,13 @@ describe('a node', () => {
     await n1.start();
   });
 
+  it('restarts only after the PIDs of its children are free', async () => {
+    const grandchild = Number(await ask(n1, 'grandchild'));
+    await n1.kill();
+    await n1.start();
+    expect(() => process.kill(grandchild, 0)).toThrow('ESRCH');
+  });
+
   it('has its process group killed when it exits by itself', async () => {
     const grandchild = Number(await ask(n1, 'grandchild'));
     process.kill(Number(await ask(n1, 'pid')), 'SIGTERM');

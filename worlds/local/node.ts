@@ -34,6 +34,8 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     streamFileLogs(dataDirOf(options.directory), options.fileLogs ?? [], cursor);
   const erasedLogs = new ErasedLogs(streamFiles);
   let activation: Activation | undefined;
+  /** The process of the last activation that has had one. */
+  let previous: NodeProcess | undefined;
   let isUpgraded = false;
   const running = (): NodeProcess | undefined =>
     activation?.child?.hasExited() === false ? activation.child : undefined;
@@ -44,6 +46,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     ending.isKilled = true;
     await ending.child?.kill(options.recordResources);
     await options.refreshPorts?.();
+    previous = ending.child ?? previous;
     if (activation === ending) activation = undefined;
   };
   return {
@@ -57,7 +60,12 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
         (!activation.isStarting && activation.child?.hasExited() !== false)
       ) {
         const wanted = (isUpgraded ? getUpgradedProgram : undefined) ?? getProgram;
-        activation = activate({ ...options, getProgram: wanted }, { ...records, erasedLogs });
+        previous = activation?.child ?? previous;
+        activation = activate(
+          { ...options, getProgram: wanted },
+          { ...records, erasedLogs },
+          previous,
+        );
       }
       await activation.started;
       const child = running();

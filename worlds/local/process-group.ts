@@ -12,6 +12,10 @@ const signalEffects = {
 
 const deadlineMs = 10_000;
 const pollMs = 4;
+const reapingMs = 5000;
+
+/** Process 1 of a container may reap late, or never. After one futile wait, no restart is delayed again. */
+let hasReaper = true;
 
 /**
  * Signals process groups, and resolves once the signal has taken effect on every member, which is
@@ -50,8 +54,17 @@ export async function terminateGroups(groups: readonly number[]): Promise<boolea
   return pollUntil(isEmpty, stopGraceMs, 10 * pollMs);
 }
 
+/**
+ * Waits, for a limited time, until killed groups have no zombies. A zombie keeps its PID, so a program
+ * that finds that PID in its lock file refuses to start, as PostgreSQL does.
+ */
+export async function waitUntilReaped(groups: readonly number[]): Promise<void> {
+  const isReaped = () => Promise.resolve(!groups.some((group) => sendToGroup(group, 0)));
+  if (hasReaper) hasReaper = await pollUntil(isReaped, reapingMs, pollMs);
+}
+
 /** Sends a signal, and returns whether the group existed. */
-export function sendToGroup(group: number, signal: NodeJS.Signals): boolean {
+export function sendToGroup(group: number, signal: NodeJS.Signals | 0): boolean {
   try {
     process.kill(-group, signal);
     return true;

@@ -53,27 +53,28 @@ export async function freezeProcesses(
 
 /**
  * Kills processes. They are frozen first, because an orphan can no longer be traced to its parent.
- * `inspect` runs while they are frozen.
+ * `inspect` runs while they are frozen. Resolves with their groups.
  */
 export async function freezeAndKill(
   list: ProcessLister,
   known: readonly number[],
   inspect?: (list: ProcessLister) => Promise<void>,
-): Promise<void> {
+): Promise<readonly number[]> {
   const groups = await freezeProcesses(list, known);
   try {
     await inspect?.(list);
+    return groups;
   } finally {
     await signalGroup(groups, 'SIGKILL');
   }
 }
 
 /** Kills a process, its group and all their descendants. */
-export function killProcessTree(
+export async function killProcessTree(
   leader: number,
   inspect?: (list: ProcessLister) => Promise<void>,
 ): Promise<void> {
-  return freezeAndKill(() => listProcessTree(leader), [leader], inspect);
+  await freezeAndKill(() => listProcessTree(leader), [leader], inspect);
 }
 
 /** Awaits an operation on a process, and ignores its failure if the process has exited. */
