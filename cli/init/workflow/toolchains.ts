@@ -96,9 +96,10 @@ const programName = /^[a-z_./][\w./+-]*$/i;
 const standardCommand =
   /^(?:\.|bash|sh|cd|command|export|set|source|test|true|ulimit|for|done|fi|wait|echo|printf|cat|cp|mkdir|rm|sleep|tail|tee|yes)$/;
 
-/** Lists the programs that a command starts, which for a shell are those of its script. */
+/** Lists the programs that a command starts, which for a shell are those of the script after `-c`. A script file is not read. */
 export function listPrograms([program = '', flag = '', script = '']: readonly string[]): string[] {
-  if (!['sh', 'bash'].includes(basename(program)) || !/^-\w*c$/.test(flag)) return [program];
+  if (!['sh', 'bash'].includes(basename(program))) return [program];
+  if (!/^-\w*c$/.test(flag)) return [];
   const programs: string[] = [];
   let expectsProgram = true;
   for (const { kind, text, value } of tokenizeShell(script, dialect)) {

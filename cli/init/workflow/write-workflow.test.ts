@@ -116,6 +116,14 @@ it('names the programs of the nodes that a runner lacks, in a step that fails wi
   expect([step.exitCode, step.stdout]).toEqual([1, expect.stringContaining('kv-tool')]);
 });
 
+it('does not ask to install the shell of a script', async () => {
+  const directory = await createRepository('script', {
+    'package.json': manifest,
+    'dtest.system.mjs': defineWith("command: 'bash node.sh'"),
+  });
+  expect((await writeWorkflow({ directory, force: false })).open).toEqual([]);
+});
+
 it('creates the virtual environment of the nodes, and says if nothing fills it', async () => {
   const directory = await createRepository('python', {
     'package.json': manifest,
