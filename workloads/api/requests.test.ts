@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ApiOperation } from '../../core/api/description.ts';
+import type { ApiOperation, Field, Shape } from '../../core/api/description.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import { RequestSource } from './requests.ts';
 
@@ -25,8 +25,8 @@ it('consecutive runs reach every group of a large API, however small it is', asy
 });
 
 it('a value is not blamed for the 404 of a guessed identifier', async () => {
-  const field = (name, shape) => ({ name, shape, presence: 'required' });
-  const record = (...fields) => ({ kind: 'record', fields });
+  const field = (name: string, shape: Shape): Field => ({ name, shape, presence: 'required' });
+  const record = (...fields: Field[]): Shape => ({ kind: 'record', fields });
   const shape = record(
     field('params', record(field('id', { kind: 'leaf', type: 'integer' }))),
     field('body', record(field('done', { kind: 'leaf', type: 'boolean' }))),
@@ -36,7 +36,8 @@ it('a value is not blamed for the 404 of a guessed identifier', async () => {
     const source = new RequestSource([operation], rngOf(seed, 'test'), { isEven: true });
     const stored: boolean[] = [];
     for (let id = 0; id < 200; id++) {
-      await source.write(({ args: { params, body } }) => {
+      await source.write(({ args }) => {
+        const { params, body } = args as { params: { id: number }; body: { done: boolean } };
         if (params.id === 3) stored.push(body.done);
         return Promise.resolve({ id, answer: { status: params.id === 3 ? 200 : 404, body: {} } });
       });
