@@ -45,11 +45,16 @@ async function listContainers(): Promise<unknown[]> {
   return resources.filter(({ mark }) => mark.runId.startsWith('simulator-'));
 }
 
+async function listLeftovers(): Promise<unknown[]> {
+  const directories = readdirSync(join(cache, 'dtest'));
+  return [
+    ...(await listContainers()),
+    ...directories.filter((name) => name.startsWith('exchange')),
+  ];
+}
+
 async function expectNothingLeft(): Promise<void> {
-  expect(await listContainers()).toEqual([]);
-  expect(readdirSync(join(cache, 'dtest')).filter((name) => name.startsWith('exchange'))).toEqual(
-    [],
-  );
+  expect(await listLeftovers()).toEqual([]);
 }
 
 cpSync(join(root, 'worlds/simulator/go/testing/go.mod'), join(project, 'go.mod'));
@@ -189,10 +194,7 @@ describe.skipIf(isRootUser())('on a Mac, without root,', () => {
     await eventually('the campaign to start', () => existsSync(join(project, signal)));
     process.kill(Number(readFileSync(pidPath, 'utf8')), `SIG${signal}`);
     expect((await campaign).exitCode).toBe(code);
-    await eventually(
-      'the container to be removed',
-      async () => (await listContainers()).length === 0,
-    );
-    await expectNothingLeft();
+    // After SIGKILL, a watchdog removes the container and the directory, in no particular order.
+    await expect.poll(listLeftovers).toEqual([]);
   });
 });

@@ -75,7 +75,8 @@ export async function moveToContainer(moved: MovedCommand): Promise<number> {
 function createExchange(): Disposable & { readonly path: string } {
   const path = realpathSync(mkdtempSync(join(getCacheDirectory(), 'exchange-')));
   const cleanup = new DisposableStack();
-  cleanup.use(runAfterExit(['rm', '-rf', path]));
+  // Every Mac has this path, whereas the directories of `PATH` may be gone by then.
+  cleanup.use(runAfterExit(['/bin/rm', '-rf', path]));
   cleanup.defer(() => rmSync(path, { recursive: true, force: true }));
   // The container will ask for it.
   describeCommit();
