@@ -51,6 +51,7 @@ export interface ApiOperation {
   /** The segments of its URL, with `{}` for each parameter. Empty if it has no URL. */
   readonly path: readonly string[];
   readonly isRead: boolean;
+  /** Over HTTP, a record whose field `params` has the placeholders that name the request's object. */
   readonly shape: Shape;
 }
 

@@ -12,6 +12,7 @@ const signalEffects = {
 
 const deadlineMs = 10_000;
 const pollMs = 4;
+/** More than twice the 2 s for which a slow process 1 has left zombies. */
 const reapingMs = 5000;
 
 /** Process 1 of a container may reap late, or never. After one futile wait, no restart is delayed again. */

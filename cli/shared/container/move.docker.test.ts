@@ -195,6 +195,7 @@ describe.skipIf(isRootUser())('on a Mac, without root,', () => {
     process.kill(Number(readFileSync(pidPath, 'utf8')), `SIG${signal}`);
     expect((await campaign).exitCode).toBe(code);
     // After SIGKILL, a watchdog removes the container and the directory, in no particular order.
-    await expect.poll(listLeftovers).toEqual([]);
+    if (signal === 'KILL') await expect.poll(listLeftovers).toEqual([]);
+    await expectNothingLeft();
   });
 });
