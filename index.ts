@@ -1,7 +1,7 @@
 // Declarations that this reaches mention `Disposable`, which a program's own settings may leave out.
 /// <reference lib="esnext.disposable" preserve="true" />
 
-import './api/node-version.ts';
+import './core/host/node-version.ts';
 
 /**
  * What `import … from 'dtest'` gives. Each call loads its parts when it is made, so that a configuration
@@ -126,70 +126,70 @@ export { type NodeDefinition, defineNode } from './bundled/async-node/define-nod
 export type { NodeConnection, NodeEnv } from './bundled/async-node/env.ts';
 export type { Progress } from './runner/test.ts';
 export { defineWorkload } from './workloads/define-workload.ts';
-export type { CheckOptions, CheckResult, UnreadableFile } from './api/check/check.ts';
-export type { CheckedFile } from './api/check/check-source.ts';
-export type { BenchOptions, BenchResult } from './benchmark/run/bench.ts';
-export type { BenchStep } from './benchmark/run/progress.ts';
-export type { CampaignOptions } from './campaign/campaign.ts';
-export type { WorkerResult, WorkerOptions, WorkerStep } from './campaign/queue/worker.ts';
-export type { MergeOptions, MergeStep } from './campaign/merge/merge.ts';
-export type { CompareOptions, CompareResult } from './benchmark/compare/command/compare.ts';
-export type { CampaignStep } from './campaign/simulate-seeds.ts';
-export { type DtestConfig, defineConfig } from './api/plan/define-config.ts';
+export type { CheckOptions, CheckResult, UnreadableFile } from './commands/check/check.ts';
+export type { CheckedFile } from './commands/check/check-source.ts';
+export type { BenchOptions, BenchResult } from './commands/bench/run/bench.ts';
+export type { BenchStep } from './commands/bench/run/progress.ts';
+export type { CampaignOptions } from './commands/campaign/campaign.ts';
+export type { WorkerResult, WorkerOptions, WorkerStep } from './commands/campaign/queue/worker.ts';
+export type { MergeOptions, MergeStep } from './commands/campaign/merge/merge.ts';
+export type { CompareOptions, CompareResult } from './commands/bench/compare/command/compare.ts';
+export type { CampaignStep } from './commands/campaign/simulate-seeds.ts';
+export { type DtestConfig, defineConfig } from './plan/define-config.ts';
 export { UsageError } from './core/failure.ts';
 export { type NemesisDefinition, defineNemesis } from './systems/custom/faults/define-nemesis.ts';
 export type { NemesisContext, NemesisNode } from './systems/custom/faults/nemesis-context.ts';
 export type { DataFiles } from './core/cluster/real-node.ts';
 export type { MembershipHooks } from './systems/custom/faults/administration.ts';
-export type { ExploreOptions } from './explore/explore.ts';
-export type { RequestList, Scenario } from './explore/scenario.ts';
+export type { ExploreOptions } from './commands/explore/explore.ts';
+export type { RequestList, Scenario } from './commands/explore/scenario.ts';
 export type { Exploration } from './core/run/exploration.ts';
-export type { ReplayOptions, ReplayResult } from './api/replay/replay.ts';
-export type { RememberOptions, RememberResult } from './api/bugs/remember.ts';
-export type { RememberStep } from './api/bugs/measure-bug.ts';
-export type { ScheduledFault } from './api/plan/fault-schedule.ts';
-export type { RunResult } from './api/run/run-result.ts';
-export type { RunOptions } from './api/run/run.ts';
-export type { ShrinkOptions } from './api/shrink/shrink.ts';
-export { type ClientTurn, type Clients, recordClients } from './api/record-clients.ts';
-export type { TryCheck as Finding } from './api/try/try-check.ts';
+export type { ReplayOptions, ReplayResult } from './commands/replay/replay.ts';
+export type { RememberOptions, RememberResult } from './commands/remember/remember.ts';
+export type { RememberStep } from './commands/remember/measure-bug.ts';
+export type { ScheduledFault } from './plan/fault-schedule.ts';
+export type { RunResult } from './commands/shared/runs/run-result.ts';
+export type { RunOptions } from './commands/run/run.ts';
+export type { ShrinkOptions } from './commands/shrink/shrink.ts';
+export { type ClientTurn, type Clients, recordClients } from './commands/check/record-clients.ts';
+export type { TryCheck as Finding } from './commands/try/try-check.ts';
 export type { RunFinding } from './core/verdict/finding.ts';
-export type { TryResult, TryOptions } from './api/try/try-system.ts';
-export type { ProgressOptions } from './api/progress-options.ts';
+export type { TryResult, TryOptions } from './commands/try/try-system.ts';
+export type { ProgressOptions } from './plan/options/progress-options.ts';
 
-export const check: typeof import('./api/check/check.ts').check = async (call) =>
-  (await import('./api/check/check.ts')).check(call);
+export const check: typeof import('./commands/check/check.ts').check = async (call) =>
+  (await import('./commands/check/check.ts')).check(call);
 
-export const run: typeof import('./api/run/run.ts').run = async (call) =>
-  (await import('./api/run/run.ts')).run(call);
+export const run: typeof import('./commands/run/run.ts').run = async (call) =>
+  (await import('./commands/run/run.ts')).run(call);
 
-export const explore: typeof import('./explore/explore.ts').explore = async (...call) =>
-  (await import('./explore/explore.ts')).explore(...call);
+export const explore: typeof import('./commands/explore/explore.ts').explore = async (...call) =>
+  (await import('./commands/explore/explore.ts')).explore(...call);
 
-export const replay: typeof import('./api/replay/replay.ts').replay = async (call) =>
-  (await import('./api/replay/replay.ts')).replay(call);
+export const replay: typeof import('./commands/replay/replay.ts').replay = async (call) =>
+  (await import('./commands/replay/replay.ts')).replay(call);
 
-export const remember: typeof import('./api/bugs/remember.ts').remember = async (call) =>
-  (await import('./api/bugs/remember.ts')).remember(call);
+export const remember: typeof import('./commands/remember/remember.ts').remember = async (call) =>
+  (await import('./commands/remember/remember.ts')).remember(call);
 
-export const shrink: typeof import('./api/shrink/shrink.ts').shrink = async (call) =>
-  (await import('./api/shrink/shrink.ts')).shrink(call);
+export const shrink: typeof import('./commands/shrink/shrink.ts').shrink = async (call) =>
+  (await import('./commands/shrink/shrink.ts')).shrink(call);
 
-export const campaign: typeof import('./campaign/campaign.ts').campaign = async (call) =>
-  (await import('./campaign/campaign.ts')).campaign(call);
+export const campaign: typeof import('./commands/campaign/campaign.ts').campaign = async (call) =>
+  (await import('./commands/campaign/campaign.ts')).campaign(call);
 
-export const merge: typeof import('./campaign/merge/merge.ts').merge = async (call) =>
-  (await import('./campaign/merge/merge.ts')).merge(call);
+export const merge: typeof import('./commands/campaign/merge/merge.ts').merge = async (call) =>
+  (await import('./commands/campaign/merge/merge.ts')).merge(call);
 
-export const worker: typeof import('./campaign/queue/worker.ts').worker = async (call) =>
-  (await import('./campaign/queue/worker.ts')).worker(call);
+export const worker: typeof import('./commands/campaign/queue/worker.ts').worker = async (call) =>
+  (await import('./commands/campaign/queue/worker.ts')).worker(call);
 
-export const bench: typeof import('./benchmark/run/bench.ts').bench = async (call) =>
-  (await import('./benchmark/run/bench.ts')).bench(call);
+export const bench: typeof import('./commands/bench/run/bench.ts').bench = async (call) =>
+  (await import('./commands/bench/run/bench.ts')).bench(call);
 
-export const compare: typeof import('./benchmark/compare/command/compare.ts').compare = async (
+export const compare: typeof import('./commands/bench/compare/command/compare.ts').compare = async (
   call,
-) => (await import('./benchmark/compare/command/compare.ts')).compare(call);
+) => (await import('./commands/bench/compare/command/compare.ts')).compare(call);
 
-export const trySystem: typeof import('./api/try/try-system.ts').trySystem = async (call) =>
-  (await import('./api/try/try-system.ts')).trySystem(call);
+export const trySystem: typeof import('./commands/try/try-system.ts').trySystem = async (call) =>
+  (await import('./commands/try/try-system.ts')).trySystem(call);

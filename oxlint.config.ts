@@ -7,7 +7,9 @@ const outside = [
   'core/host/go-build.ts',
   'core/host/go-command.ts',
   'core/host/host-exchange.ts',
+  'core/host/node-version.ts',
   'core/host/open-file.ts',
+  'core/host/package-root.ts',
   'core/host/platform.ts',
   'core/host/strip-types.ts',
   'core/host/text-file.ts',
@@ -33,17 +35,16 @@ const outside = [
   'worlds/local/',
   'worlds/shared/',
   'worlds/statements/',
-  'benchmark/run/',
-  'benchmark/load/',
-  'benchmark/compare/command/',
-  'campaign/',
-  'explore/',
+  'commands/bench/run/',
+  'commands/bench/load/',
+  'commands/bench/compare/command/',
+  'commands/{campaign,check,explore,remember,replay,run,shared,shrink,try}/',
   'docker/',
   'worlds/existing/',
   'results/',
   'histories/check/',
   'histories/review/',
-  'api/',
+  'plan/',
   'cli/',
   'scripts/',
   'bin/',
@@ -91,8 +92,8 @@ const hostAccess = [
 // Only the session and the wrappers of worlds start a world.
 const worldStarters = [
   'runner/session.ts',
-  'api/run/{local-fallback,node-data}.ts',
-  'api/worlds/worlds.ts',
+  'commands/shared/runs/{local-fallback,node-data}.ts',
+  'plan/worlds/worlds.ts',
 ];
 const worldStart = {
   selector:

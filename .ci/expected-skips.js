@@ -37,13 +37,13 @@ const expectations = [
   {
     reason: 'The step published runs them.',
     appliesTo: (step) => step === 'docker',
-    tests: ['api/run/published-ports.docker.test.ts'],
+    tests: ['commands/run/published-ports.docker.test.ts'],
   },
   {
     reason: 'They are slow. npm run test:all runs them.',
     appliesTo: (step) => step === 'macos' || isQuick,
     tests: [
-      'benchmark/run/staging.test.ts',
+      'commands/bench/run/staging.test.ts',
       'checkers/linearizability/stream/stream.test.ts',
       'checkers/work.test.ts',
       'cli/serve/server/serve.test.ts',
@@ -70,13 +70,17 @@ const expectations = [
   {
     reason: 'Only root can mount file systems and create namespaces.',
     appliesTo: () => !isRoot,
-    tests: ['a program in local', 'api/owner.test.ts', 'bundled/server/host.long.test.ts'],
+    tests: [
+      'a program in local',
+      'worlds/shared/owner.test.ts',
+      'bundled/server/host.long.test.ts',
+    ],
   },
   {
     reason: 'They need Linux, or a program that macOS lacks.',
     appliesTo: (step) => step === 'macos',
     tests: [
-      'api/owner.test.ts',
+      'worlds/shared/owner.test.ts',
       'docker/images/debian.test.ts',
       'systems/custom/compose/',
       'Compose file',

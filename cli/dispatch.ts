@@ -1,7 +1,7 @@
 // Finds and runs a command with oclif.
 import { Config, run, settings } from '@oclif/core';
 import { lookUp } from '../core/collections/lookup.ts';
-import { readPackageJson, packageRoot } from '../api/package-root.ts';
+import { readPackageJson, packageRoot } from '../core/host/package-root.ts';
 import { entryPath } from '../core/entry-point.ts';
 
 /** Parses a command line and runs its command. */

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { startTestRedis } from '../campaign/queue/testing/redis.ts';
+import { startTestRedis } from '../commands/campaign/queue/testing/redis.ts';
 import { findEntryPoints } from '../scripts/build/entry-points.js';
 import { isLinux } from '../core/host/platform.ts';
 import type { Results } from '../core/run/run.ts';
@@ -387,7 +387,7 @@ describe('every command and entry point of the tarball', () => {
     // nodes. Browsers run the next two, which the tests above have found in pages. Simulated
     // processes cannot write to the log.
     expect(notLoaded).toEqual([
-      'api/worlds/clean-main.ts',
+      'plan/worlds/clean-main.ts',
       'bundled/async-node/simulated/realm/main.ts',
       'cli/serve/server/pages/scripts/main.ts',
       'reports/page/scripts/main.ts',

@@ -2,7 +2,7 @@ import { Errors } from '@oclif/core';
 import { escapeOutput } from '../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite, exitCodes } from '../core/verdict/exit-codes.ts';
 import { formatParseError } from './shared/parse-errors.ts';
-import { exitAfterHealing, exitWhenIdle } from '../api/exit-after-healing.ts';
+import { exitAfterHealing, exitWhenIdle } from './shared/exit-after-healing.ts';
 import { messageOf } from '../core/failure.ts';
 import { tellHost } from '../core/host/host-exchange.ts';
 import { commands } from './commands.ts';

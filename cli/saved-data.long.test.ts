@@ -13,8 +13,8 @@ import {
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { sampleBench } from '../benchmark/compare/testing/sample-bench.ts';
-import { startTestRedis } from '../campaign/queue/testing/redis.ts';
+import { sampleBench } from '../commands/bench/compare/testing/sample-bench.ts';
+import { startTestRedis } from '../commands/campaign/queue/testing/redis.ts';
 import {
   type StagingCluster,
   startStagingCluster,

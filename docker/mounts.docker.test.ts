@@ -11,8 +11,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { ownerMark } from '../api/owner.ts';
-import { findSystem } from '../api/registry/find-system.ts';
+import { ownerMark } from '../worlds/shared/owner.ts';
+import { findSystem } from '../plan/registry/find-system.ts';
 import type { Cluster } from '../core/cluster/cluster.ts';
 import { collectFaultNeeds } from '../core/faults/fault-needs.ts';
 import { nodeIds } from '../core/cluster/node-id.ts';

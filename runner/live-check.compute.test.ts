@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { getBundledParts } from '../api/registry/parts.ts';
-import { simulate } from '../api/evaluate/simulate.ts';
-import { planCommand } from '../api/testing/plans.ts';
+import { getBundledParts } from '../plan/registry/parts.ts';
+import { simulate } from '../commands/shared/evaluate/simulate.ts';
+import { planCommand } from '../commands/testing/plans.ts';
 import { historyOf } from '../core/history/history.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { OpEvent } from '../core/history/event.ts';

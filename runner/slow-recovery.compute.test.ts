@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { planCommand } from '../api/testing/plans.ts';
-import { simulate } from '../api/evaluate/simulate.ts';
+import { planCommand } from '../commands/testing/plans.ts';
+import { simulate } from '../commands/shared/evaluate/simulate.ts';
 
 async function livenessOf(commandLine: string, seed: number) {
   const plan = planCommand(`${commandLine} --seed ${seed}`);

@@ -6,7 +6,7 @@ const summary = 'a restart, a replica or a crash does not change what the servic
 
 /**
  * Its requests depend on earlier answers, and its faults on its requests, so `runner/api/` sends them in
- * place of a generator. Its verdict needs further runs, so `api/evaluate/api/` replaces its checker.
+ * place of a generator. Its verdict needs further runs, so `commands/shared/evaluate/api/` replaces its checker.
  */
 export const api: Workload = {
   name: apiWorkloadName,

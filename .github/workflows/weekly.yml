@@ -61,7 +61,7 @@ jobs:
       # The stage long checks the style of the C sources, with the version of clang-format that formats them.
       - run: >-
           npm run test:long -- --testNamePattern '^(?!.*clang-format)'
-          simulator/native/ simulator/go/runtime api/run/native api/run/same-run api/run/go.long
+          simulator/native/ simulator/go/runtime commands/run/native commands/run/same-run commands/run/go.long
 
   # The README's commands on a real Mac. The stage macos only emulates one.
   apple-silicon:

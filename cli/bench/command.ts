@@ -1,5 +1,5 @@
 import { Args } from '@oclif/core';
-import { benchOptions } from '../../benchmark/run/options.ts';
+import { benchOptions } from '../../commands/bench/run/options.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
@@ -69,7 +69,7 @@ export default class Bench extends TestCommand {
     const project = await loadProject();
     const { junit, markdown, quiet, system, verbose } = line.flags;
     await publisher.reserveFiles({ junit, markdown });
-    const { benchConfigured } = await import('../../benchmark/run/bench.ts');
+    const { benchConfigured } = await import('../../commands/bench/run/bench.ts');
     const { createBenchOutcome } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeBench } = await import('./progress.ts');

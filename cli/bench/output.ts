@@ -1,4 +1,4 @@
-import type { BenchResult } from '../../benchmark/run/bench.ts';
+import type { BenchResult } from '../../commands/bench/run/bench.ts';
 import type { Bench } from '../../core/run/bench.ts';
 import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { describeCellById } from '../../reports/benchmark/cell-labels.ts';

@@ -1,4 +1,4 @@
-import type { BenchStep } from '../../benchmark/run/progress.ts';
+import type { BenchStep } from '../../commands/bench/run/progress.ts';
 import { count, formatRoughDuration } from '../../reports/format.ts';
 import { seconds } from '../shared/progress-line.ts';
 

@@ -1,7 +1,7 @@
 import { build, encodeIntoCompressedBase64 } from 'hdr-histogram-js';
 import { expect, it } from 'vitest';
-import { sampleBench } from '../../benchmark/compare/testing/sample-bench.ts';
-import { compareSubjects } from '../../benchmark/run/render.ts';
+import { sampleBench } from '../../commands/bench/compare/testing/sample-bench.ts';
+import { compareSubjects } from '../../commands/bench/run/render.ts';
 import type { Bench, BenchRound } from '../../core/run/bench.ts';
 import { buildBenchCharts } from '../../reports/benchmark/charts.ts';
 import { formatHeadline } from '../../reports/headline.ts';

@@ -16,7 +16,7 @@ import {
 import { digits, duration, plural, rate } from '../../reports/format.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { formatErrors } from '../../reports/outcomes.ts';
-import { computeMean } from '../../benchmark/compare/intervals.ts';
+import { computeMean } from '../../commands/bench/compare/intervals.ts';
 import { type Table, formatTextTable } from '../../reports/table.ts';
 
 /** Where a benchmark was saved and how it finished. */

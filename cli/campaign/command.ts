@@ -1,7 +1,7 @@
 import { Args } from '@oclif/core';
-import { tuneForSimulation } from '../../api/v8-flags.ts';
-import type { CampaignOptions } from '../../campaign/campaign.ts';
-import { campaignOptions } from '../../campaign/options.ts';
+import { tuneForSimulation } from '../../commands/shared/v8-flags.ts';
+import type { CampaignOptions } from '../../commands/campaign/campaign.ts';
+import { campaignOptions } from '../../commands/campaign/options.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
@@ -61,7 +61,7 @@ export default class Campaign extends TestCommand {
     const { junit, markdown, verbose, quiet, queue } = line.flags;
     hideArgv(queue as string | undefined, 'dtest campaign');
     await publisher.reserveFiles({ junit, markdown });
-    const { runCampaign } = await import('../../campaign/campaign.ts');
+    const { runCampaign } = await import('../../commands/campaign/campaign.ts');
     const { createCampaignOutcome } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { collectChanges, describeCampaign, waitingText } = await import('./progress.ts');

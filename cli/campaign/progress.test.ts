@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CampaignTask } from '../../campaign/tasks.ts';
+import type { CampaignTask } from '../../commands/campaign/tasks.ts';
 import { describeCampaign } from './progress.ts';
 
 const run = { workload: 'rw', system: 'shelf' };

@@ -1,5 +1,5 @@
-import type { CampaignStep } from '../../campaign/simulate-seeds.ts';
-import type { CampaignTask } from '../../campaign/tasks.ts';
+import type { CampaignStep } from '../../commands/campaign/simulate-seeds.ts';
+import type { CampaignTask } from '../../commands/campaign/tasks.ts';
 import { count, digits, plural, formatRoughDuration } from '../../reports/format.ts';
 
 /** What a campaign has reported last. */

@@ -3,11 +3,11 @@ import {
   type UnreadableFile,
   check,
   checkBriefly,
-} from '../../api/check/check.ts';
-import { type DrawnCheck, checkAndDraw } from '../../api/check/check-and-draw.ts';
-import type { CheckedFile } from '../../api/check/check-source.ts';
+} from '../../commands/check/check.ts';
+import { type DrawnCheck, checkAndDraw } from '../../commands/check/check-and-draw.ts';
+import type { CheckedFile } from '../../commands/check/check-source.ts';
 import type { CheckStep } from '../../histories/check/check-request.ts';
-import type { checkOptions } from '../../api/check/options.ts';
+import type { checkOptions } from '../../commands/check/options.ts';
 import { UsageError } from '../../core/failure.ts';
 import type { Given } from '../../core/options/option.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
@@ -17,7 +17,7 @@ import { isGitHubActions } from '../shared/ci/github.ts';
 import { checkNotices } from '../shared/ci/notices.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { withProgress } from '../shared/with-progress.ts';
-import { parseCheckerFlags } from '../../api/options/option-values.ts';
+import { parseCheckerFlags } from '../../plan/options/option-values.ts';
 import { formatJoinAdvice, replaceFiles } from './join-advice.ts';
 import { describeChecking } from './progress.ts';
 import { formatFileResult, formatTotals } from './verdict-text.ts';

@@ -1,13 +1,13 @@
 import { Args } from '@oclif/core';
-import { optimizeLater } from '../../api/v8-flags.ts';
-import { checkOptions } from '../../api/check/options.ts';
-import { validateOptions } from '../../api/options/accept.ts';
+import { optimizeLater } from '../../commands/shared/v8-flags.ts';
+import { checkOptions } from '../../commands/check/options.ts';
+import { validateOptions } from '../../plan/options/accept.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
 import { optionsAmong } from '../shared/flags.ts';
 import { checkFlags } from './flags.ts';
-import { pickCheckerFlags } from '../../api/options/option-values.ts';
+import { pickCheckerFlags } from '../../plan/options/option-values.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
 export default class Check extends TestCommand {

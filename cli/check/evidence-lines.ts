@@ -1,4 +1,4 @@
-import type { CheckedFile } from '../../api/check/check-source.ts';
+import type { CheckedFile } from '../../commands/check/check-source.ts';
 import { historyOf } from '../../core/history/history.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';

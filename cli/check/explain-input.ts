@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { createCheckProcess } from '../../api/check/check-process.ts';
+import { createCheckProcess } from '../../commands/check/check-process.ts';
 import type { ExplainedEvent, ExplainedInput } from '../../histories/review/explain-input.ts';
-import { runTaskOnFile } from '../../api/check/run-task.ts';
-import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
+import { runTaskOnFile } from '../../commands/check/run-task.ts';
+import { type HistoryOptions, createSettings } from '../../commands/check/settings.ts';
 import { describeUnrecognized } from '../../histories/mapping/input-report.ts';
 import { exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { interruptible } from '../shared/interrupt.ts';

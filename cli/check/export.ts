@@ -1,4 +1,4 @@
-import { type ExportOptions, exportHistory } from '../../api/check/export-history.ts';
+import { type ExportOptions, exportHistory } from '../../commands/check/export-history.ts';
 import { exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { interruptible } from '../shared/interrupt.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';

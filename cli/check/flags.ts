@@ -1,9 +1,9 @@
 import { Flags } from '@oclif/core';
 import { checkerOptions, describeCheckerFlag } from '../../histories/check/checker-options.ts';
-import { pickCheckerFlags, parseCheckerFlags } from '../../api/options/option-values.ts';
-import { checkOptions, readingOptions } from '../../api/check/options.ts';
-import type { HistoryFileOptions } from '../../api/check/settings.ts';
-import { validateOptions } from '../../api/options/accept.ts';
+import { pickCheckerFlags, parseCheckerFlags } from '../../plan/options/option-values.ts';
+import { checkOptions, readingOptions } from '../../commands/check/options.ts';
+import type { HistoryFileOptions } from '../../commands/check/settings.ts';
+import { validateOptions } from '../../plan/options/accept.ts';
 import { flagsFor, junitFlag, markdownFlag, optionsAmong } from '../shared/flags.ts';
 
 /** The flags that select and configure checkers, for every command that checks history files. */

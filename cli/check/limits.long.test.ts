@@ -116,7 +116,7 @@ it('the subprocess draws the page of --html', async () => {
 });
 
 it('the subprocess does not run the script of a caller that was started with --eval', async () => {
-  const api = pathToFileURL(join(import.meta.dirname, '../../api/check/check.ts'));
+  const api = pathToFileURL(join(import.meta.dirname, '../../commands/check/check.ts'));
   const script = `if (process.send) process.exit(3);
     const { check } = await import(${JSON.stringify(api)});
     console.log((await check({ files: 'quick.jsonl', timeout: '10m' })).files[0].operations);`;

@@ -1,6 +1,6 @@
 import { execSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { type Row, toJsonLines } from '../../api/testing/records.ts';
+import { type Row, toJsonLines } from '../../commands/testing/records.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 
 const { directory, dtest, read, write } = createWorkspace();

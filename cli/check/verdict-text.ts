@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import type { Validity, Verdict } from '../../core/verdict/verdict.ts';
 import { count, plural } from '../../reports/format.ts';
-import type { CheckedFile } from '../../api/check/check-source.ts';
-import { describeCheck } from '../../api/check/describe-check.ts';
+import type { CheckedFile } from '../../commands/check/check-source.ts';
+import { describeCheck } from '../../commands/check/describe-check.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 import { formatEvidenceLines } from './evidence-lines.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { toJsonLines } from '../../api/testing/records.ts';
+import { toJsonLines } from '../../commands/testing/records.ts';
 import { checkFlagsFor } from '../testing/check-flags-for.ts';
 import { checkFiles } from './check-files.ts';
 import { writeMapping } from './write-mapping.ts';

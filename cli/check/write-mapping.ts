@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { createCheckProcess } from '../../api/check/check-process.ts';
-import { describeGaps } from '../../api/check/load-mapping.ts';
-import { runTaskOnFile } from '../../api/check/run-task.ts';
-import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
+import { createCheckProcess } from '../../commands/check/check-process.ts';
+import { describeGaps } from '../../commands/check/load-mapping.ts';
+import { runTaskOnFile } from '../../commands/check/run-task.ts';
+import { type HistoryOptions, createSettings } from '../../commands/check/settings.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { findGaps, gapMarker } from '../../histories/mapping/print/source-text.ts';

@@ -1,5 +1,5 @@
 import { Flags } from '@oclif/core';
-import type { CleanResult } from '../../api/worlds/clean-worlds.ts';
+import type { CleanResult } from '../../plan/worlds/clean-worlds.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { type SkippedRun, createOwnerCheck, formatSkippedRun } from './skipped-runs.ts';
@@ -40,7 +40,7 @@ export default class Clean extends BaseCommand {
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Clean);
-    const { cleanWorlds } = await import('../../api/worlds/clean-worlds.ts');
+    const { cleanWorlds } = await import('../../plan/worlds/clean-worlds.ts');
     const { isAlive, listSkipped } = createOwnerCheck(flags.owner ?? []);
     const cleaned = await cleanWorlds({
       includeKept: !flags['leave-kept'],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ownerMark } from '../../api/owner.ts';
+import { ownerMark } from '../../worlds/shared/owner.ts';
 import { createOwnerCheck, formatSkippedRun } from './skipped-runs.ts';
 
 const foreign = 'elsewhere:41:1200';

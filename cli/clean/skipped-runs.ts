@@ -1,4 +1,4 @@
-import { type OwnerState, checkOwner } from '../../api/owner.ts';
+import { type OwnerState, checkOwner } from '../../worlds/shared/owner.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 
 /** A run that `dtest clean` leaves alone, because its dtest process is or may be running. */

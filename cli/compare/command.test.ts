@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { saveBench } from '../../benchmark/compare/command/testing/saved-samples.ts';
+import { saveBench } from '../../commands/bench/compare/command/testing/saved-samples.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 
 const { directory, dtest, read } = createWorkspace();

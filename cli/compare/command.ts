@@ -1,5 +1,5 @@
 import { Args, Flags } from '@oclif/core';
-import { compareOptions } from '../../benchmark/compare/command/options.ts';
+import { compareOptions } from '../../commands/bench/compare/command/options.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
@@ -61,7 +61,7 @@ export default class Compare extends TestCommand {
     const line = await this.parse(Compare);
     const { markdown, junit, html, verbose } = line.flags;
     await publisher.reserveFiles({ junit, markdown, html });
-    const { compare } = await import('../../benchmark/compare/command/compare.ts');
+    const { compare } = await import('../../commands/bench/compare/command/compare.ts');
     const { createComparisonOutcome } = await import('./output.ts');
     const sources = line.argv as string[];
     const compared = await compare({ ...givenOptions(line, compareOptions), sources });

@@ -1,7 +1,7 @@
 import {
   type CompareResult,
   buildComparisonCharts,
-} from '../../benchmark/compare/command/compare.ts';
+} from '../../commands/bench/compare/command/compare.ts';
 import { renderComparisonJunit } from '../../reports/comparison/junit.ts';
 import { renderComparisonMarkdown } from '../../reports/comparison/markdown.ts';
 import { renderComparisonPage } from '../../reports/comparison/page.ts';

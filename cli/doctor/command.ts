@@ -1,5 +1,5 @@
 import { Flags } from '@oclif/core';
-import { kubernetesOptions } from '../../api/options/kubernetes.ts';
+import { kubernetesOptions } from '../../plan/options/kubernetes.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { formatChecks, listAvailableWorlds } from './format.ts';
@@ -29,7 +29,7 @@ export default class Doctor extends BaseCommand {
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Doctor);
-    const { diagnoseMachine } = await import('../../api/worlds/diagnose.ts');
+    const { diagnoseMachine } = await import('../../plan/worlds/diagnose.ts');
     const findings = await diagnoseMachine({
       context: flags.context,
       helperImage: flags['helper-image'],

@@ -1,4 +1,4 @@
-import type { MachineCheck } from '../../api/worlds/machine-check.ts';
+import type { MachineCheck } from '../../plan/worlds/machine-check.ts';
 import { terminalWidth } from '../../reports/text-table.ts';
 import { wrapText } from '../../reports/wrap.ts';
 

@@ -1,5 +1,5 @@
 import { Args, Flags } from '@oclif/core';
-import { exploreOptions } from '../../explore/options.ts';
+import { exploreOptions } from '../../commands/explore/options.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
@@ -62,8 +62,8 @@ export default class Explore extends TestCommand {
     const line = await this.parse(Explore);
     const { junit, markdown, scenario, verbose } = line.flags;
     await publisher.reserveFiles({ junit, markdown });
-    const { exploreScenarios } = await import('../../explore/explore.ts');
-    const { loadScenarios } = await import('../../explore/load-file.ts');
+    const { exploreScenarios } = await import('../../commands/explore/explore.ts');
+    const { loadScenarios } = await import('../../commands/explore/load-file.ts');
     const { showExploration } = await import('./output.ts');
     const { loadProject } = await import('../shared/project.ts');
     const project = await loadProject();

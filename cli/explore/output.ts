@@ -1,7 +1,7 @@
 import { Console } from 'node:console';
-import type { ProgressOptions } from '../../api/progress-options.ts';
-import { createPinFormat, formatCommand } from '../../explore/inputs.ts';
-import { toPortable } from '../../explore/save.ts';
+import type { ProgressOptions } from '../../plan/options/progress-options.ts';
+import { createPinFormat, formatCommand } from '../../commands/explore/inputs.ts';
+import { toPortable } from '../../commands/explore/save.ts';
 import type { Exploration } from '../../core/run/exploration.ts';
 import { formatBriefExploration } from '../../reports/brief/exploration.ts';
 import { renderExplorationJunit } from '../../reports/exploration/junit.ts';

@@ -125,8 +125,8 @@ export default class Init extends BaseCommand {
 }
 
 async function findSimulationObstacle(file: string): Promise<{ readonly notSimulated?: string }> {
-  const { findSystem } = await import('../../api/registry/find-system.ts');
-  const { whyNotSimulatedByCommand } = await import('../../api/worlds/compatibility.ts');
+  const { findSystem } = await import('../../plan/registry/find-system.ts');
+  const { whyNotSimulatedByCommand } = await import('../../plan/worlds/compatibility.ts');
   const reason = await findSystem(`./${file}`).then(
     whyNotSimulatedByCommand,
     // A file with open items need not load yet. `dtest try` reports the error in full.
@@ -136,7 +136,7 @@ async function findSimulationObstacle(file: string): Promise<{ readonly notSimul
 }
 
 async function hasEngine(): Promise<boolean> {
-  const { loadWorld } = await import('../../api/worlds/worlds.ts');
+  const { loadWorld } = await import('../../plan/worlds/worlds.ts');
   return (await (await loadWorld('docker')).unavailable()) === null;
 }
 

@@ -17,9 +17,9 @@ import { systems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { checkerOptions, modelledCheckers } from '../../histories/check/checker-options.ts';
-import { listSupportedWorkloads } from '../../api/registry/parts.ts';
-import { supportsWorkload } from '../../api/registry/workload-support.ts';
-import { loadWorld, worldNames } from '../../api/worlds/worlds.ts';
+import { listSupportedWorkloads } from '../../plan/registry/parts.ts';
+import { supportsWorkload } from '../../plan/registry/workload-support.ts';
+import { loadWorld, worldNames } from '../../plan/worlds/worlds.ts';
 
 /** One entry of `dtest list --json`. Each kind adds structured fields. */
 export interface Entry {

@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/collections/lookup.ts';
-import { findSystem, isPath } from '../../api/registry/find-system.ts';
+import { findSystem, isPath } from '../../plan/registry/find-system.ts';
 import { findNearest } from '../../core/options/nearest.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { listScenarios } from '../../systems/custom/import-file.ts';

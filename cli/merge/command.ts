@@ -1,6 +1,6 @@
 import { Args } from '@oclif/core';
-import type { MergeStep } from '../../campaign/merge/merge.ts';
-import { mergeOptions } from '../../campaign/merge/options.ts';
+import type { MergeStep } from '../../commands/campaign/merge/merge.ts';
+import { mergeOptions } from '../../commands/campaign/merge/options.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
@@ -35,7 +35,7 @@ export default class Merge extends TestCommand {
     const { argv, flags } = await this.parse(Merge);
     const { junit, markdown, verbose, quiet } = flags;
     await publisher.reserveFiles({ junit, markdown });
-    const { merge } = await import('../../campaign/merge/merge.ts');
+    const { merge } = await import('../../commands/campaign/merge/merge.ts');
     const { createCampaignOutcome } = await import('../campaign/output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { count } = await import('../../reports/format.ts');

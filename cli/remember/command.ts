@@ -1,7 +1,7 @@
 import { Args } from '@oclif/core';
-import { rememberOptions } from '../../api/bugs/options.ts';
-import { validateOptions } from '../../api/options/accept.ts';
-import { tuneForSimulation } from '../../api/v8-flags.ts';
+import { rememberOptions } from '../../commands/shared/bugs/options.ts';
+import { validateOptions } from '../../plan/options/accept.ts';
+import { tuneForSimulation } from '../../commands/shared/v8-flags.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { flagsFor, optionsAmong, quietFlag } from '../shared/flags.ts';
 import type { CommonFlags } from '../shared/help.ts';
@@ -43,7 +43,7 @@ export default class Remember extends BaseCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Remember);
     const options = validateOptions(rememberOptions, optionsAmong(rememberOptions, flags));
-    const { remember } = await import('../../api/bugs/remember.ts');
+    const { remember } = await import('../../commands/remember/remember.ts');
     const { describeRemembering, outputRemember } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     tuneForSimulation();

@@ -1,8 +1,8 @@
-import type { RememberStep } from '../../api/bugs/measure-bug.ts';
-import { defaultBudgets } from '../../api/bugs/options.ts';
-import type { RememberResult } from '../../api/bugs/remember.ts';
-import { isSimulated } from '../../api/bugs/seed-plan.ts';
-import { countBudgetFor } from '../../api/bugs/confirmation.ts';
+import type { RememberStep } from '../../commands/remember/measure-bug.ts';
+import { defaultBudgets } from '../../commands/shared/bugs/options.ts';
+import type { RememberResult } from '../../commands/remember/remember.ts';
+import { isSimulated } from '../../commands/shared/bugs/seed-plan.ts';
+import { countBudgetFor } from '../../commands/shared/bugs/confirmation.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { describeCoverage } from '../../reports/campaign/bugs.ts';
 import { count, plural } from '../../reports/format.ts';

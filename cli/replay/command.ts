@@ -1,6 +1,6 @@
 import { Args, Flags } from '@oclif/core';
-import { validateOptions } from '../../api/options/accept.ts';
-import { replayOptions } from '../../api/replay/options.ts';
+import { validateOptions } from '../../plan/options/accept.ts';
+import { replayOptions } from '../../commands/replay/options.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
@@ -75,12 +75,12 @@ export default class Replay extends TestCommand {
     const { findResult, isForeignHistory, locateResult } = await import('../../results/kinds.ts');
     const validated = validateOptions(replayOptions, options);
     if (debug !== undefined) {
-      const { debugRun } = await import('../../api/replay/debug.ts');
+      const { debugRun } = await import('../../commands/replay/debug.ts');
       await debugRun(args.run, debug, validated, (line) => this.logToStderr(line));
       return null;
     }
-    const { isBugFile } = await import('../../api/bugs/project-bugs.ts');
-    const { parseBugAddress } = await import('../../api/bugs/saved-bug.ts');
+    const { isBugFile } = await import('../../commands/shared/bugs/project-bugs.ts');
+    const { parseBugAddress } = await import('../../commands/shared/bugs/saved-bug.ts');
     const address = parseBugAddress(validated.store, args.run);
     const isRun = address.bugNumber !== undefined;
     const { kind, path } =
@@ -88,13 +88,13 @@ export default class Replay extends TestCommand {
         ? { kind: 'other', path: args.run }
         : await findResult(validated.store, args.run, ['run', 'exploration']);
     if (kind === 'exploration') {
-      const { replayExploration } = await import('../../explore/replay.ts');
+      const { replayExploration } = await import('../../commands/explore/replay.ts');
       const { showExploration } = await import('../explore/output.ts');
       return await showExploration({ quiet: quiet || this.jsonEnabled(), verbose }, (progress) =>
         replayExploration(path, validated, progress),
       );
     }
-    const { replay } = await import('../../api/replay/replay.ts');
+    const { replay } = await import('../../commands/replay/replay.ts');
     const { createReplayOutcome } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeRun } = await import('../shared/progress-line.ts');

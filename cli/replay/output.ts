@@ -1,6 +1,6 @@
-import { findMissingBudget } from '../../api/bugs/confirmation.ts';
-import type { ReplayResult } from '../../api/replay/replay.ts';
-import type { RunResult } from '../../api/run/run-result.ts';
+import { findMissingBudget } from '../../commands/shared/bugs/confirmation.ts';
+import type { ReplayResult } from '../../commands/replay/replay.ts';
+import type { RunResult } from '../../commands/shared/runs/run-result.ts';
 import { wilsonInterval } from '../../runner/verdict/confidence.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { layOut, spacing, weights } from '../../reports/brief/layout.ts';

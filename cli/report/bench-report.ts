@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
-import { readBench } from '../../benchmark/run/read-bench.ts';
+import { readBench } from '../../commands/bench/run/read-bench.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
-import { hasComparableSubjects } from '../../benchmark/run/baseline.ts';
+import { hasComparableSubjects } from '../../commands/bench/run/baseline.ts';
 import { wantsColor } from '../shared/color.ts';
-import { compareSubjects, renderReport } from '../../benchmark/run/render.ts';
-import { benchToSide } from '../../benchmark/compare/bench-side.ts';
+import { compareSubjects, renderReport } from '../../commands/bench/run/render.ts';
+import { benchToSide } from '../../commands/bench/compare/bench-side.ts';
 import { formatHeadline } from '../../reports/headline.ts';
 import { formatBriefBench } from '../bench/brief-text.ts';
 import { getBenchOutcome } from '../bench/output.ts';

@@ -1,6 +1,6 @@
 import { basename, dirname, join, parse, resolve } from 'node:path';
-import { checkAndDraw } from '../../api/check/check-and-draw.ts';
-import type { HistoryFileOptions } from '../../api/check/settings.ts';
+import { checkAndDraw } from '../../commands/check/check-and-draw.ts';
+import type { HistoryFileOptions } from '../../commands/check/settings.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { tryWriteArtifacts } from '../../results/run-directory.ts';
 import { formatFileResult } from '../check/verdict-text.ts';

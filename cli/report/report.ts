@@ -3,30 +3,30 @@ import type { Results } from '../../core/run/run.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
-import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
+import { rejectHistoryFileOptions } from '../../commands/check/settings.ts';
 import { UsageError } from '../../core/failure.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
-import { isHistoryFile } from '../../api/run/history-file.ts';
+import { isHistoryFile } from '../../commands/shared/runs/history-file.ts';
 import { reportBench } from './bench-report.ts';
 import { type HistoryReportRequest, reportHistory } from './history-report.ts';
 import { findResult } from '../../results/kinds.ts';
-import { checkUnfinishedRun } from '../../api/run/check-unfinished.ts';
+import { checkUnfinishedRun } from '../../commands/shared/runs/check-unfinished.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
-import { renderReports } from '../../api/run/render-reports.ts';
+import { renderReports } from '../../commands/shared/runs/render-reports.ts';
 import { runJson } from '../run/run-json.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
-import { withRecords } from '../../api/run/run-records.ts';
+import { withRecords } from '../../commands/shared/runs/run-records.ts';
 import {
   type SavedRun,
   admitRun,
   toRun,
   openRun,
   readStatusSamples,
-} from '../../api/run/open-run.ts';
-import { writeReports } from '../../explore/save.ts';
+} from '../../commands/shared/runs/open-run.ts';
+import { writeReports } from '../../commands/explore/save.ts';
 import { createExplorationOutcome } from '../explore/output.ts';
-import { loadParts } from '../../api/registry/parts.ts';
-import { readExploration } from '../../explore/read-exploration.ts';
+import { loadParts } from '../../plan/registry/parts.ts';
+import { readExploration } from '../../commands/explore/read-exploration.ts';
 
 export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { makePathsRelative } from '../../explore/save.ts';
+import { makePathsRelative } from '../../commands/explore/save.ts';
 import { allKinds, resultKinds } from '../../results/kinds.ts';
 import { readEntry } from '../serve/server/entry.ts';
 import { createWorkspace } from '../testing/workspace.ts';

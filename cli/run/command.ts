@@ -2,8 +2,8 @@ import { Args } from '@oclif/core';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
-import { type RunFlags, runOptions } from '../../api/plan/options.ts';
-import type { RunOptions } from '../../api/run/run.ts';
+import { type RunFlags, runOptions } from '../../plan/options.ts';
+import type { RunOptions } from '../../commands/run/run.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import type { CommonFlags } from '../shared/help.ts';
 import { runFlags } from './flags.ts';
@@ -68,7 +68,7 @@ export default class Run extends TestCommand {
 
   protected async test(publisher: Publisher): Promise<TestOutcome> {
     const { loadProject } = await import('../shared/project.ts');
-    const { isPath } = await import('../../api/registry/find-system.ts');
+    const { isPath } = await import('../../plan/registry/find-system.ts');
     const line = await this.parse(Run);
     const isFileFirst = isPath(line.args.workload ?? '');
     const workload = isFileFirst ? line.args.system : line.args.workload;
@@ -81,8 +81,8 @@ export default class Run extends TestCommand {
     const verbose = line.flags.verbose || output.verbose === true;
     const isQuiet = line.flags.quiet || output.quiet === true || this.jsonEnabled();
     await publisher.reserveFiles({ junit, markdown });
-    const { runAndAnnounce } = await import('../../api/run/run.ts');
-    const { assertVerifiable, verifyRun } = await import('../../api/run/verify.ts');
+    const { runAndAnnounce } = await import('../../commands/run/run.ts');
+    const { assertVerifiable, verifyRun } = await import('../../commands/shared/runs/verify.ts');
     const { createRunOutcome } = await import('./output.ts');
     const { chooseNextStep } = await import('./next-step.ts');
     const { withProgress } = await import('../shared/with-progress.ts');

@@ -1,5 +1,5 @@
 import { Flags } from '@oclif/core';
-import { runOptions } from '../../api/plan/options.ts';
+import { runOptions } from '../../plan/options.ts';
 import { ciFlags, flagsFor, verboseFlag } from '../shared/flags.ts';
 
 /** The flags of `dtest run` that are not options of the library's `run`. */

@@ -1,9 +1,9 @@
-import { formatArguments } from '../../api/options/arguments.ts';
-import { formatRunCommand } from '../../api/plan/command-line.ts';
-import { type TestFlags, testOptions } from '../../api/plan/options.ts';
-import { tryOptions } from '../../api/try/options.ts';
-import { findSystem } from '../../api/registry/find-system.ts';
-import { whyNotSimulatedByCommand } from '../../api/worlds/compatibility.ts';
+import { formatArguments } from '../../plan/options/arguments.ts';
+import { formatRunCommand } from '../../plan/command-line.ts';
+import { type TestFlags, testOptions } from '../../plan/options.ts';
+import { tryOptions } from '../../commands/try/options.ts';
+import { findSystem } from '../../plan/registry/find-system.ts';
+import { whyNotSimulatedByCommand } from '../../plan/worlds/compatibility.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { Run } from '../../core/run/run.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';

@@ -60,7 +60,7 @@ export abstract class BaseCommand extends Command {
   /** Rethrows an error, unless it only says that the command needs Linux. A container then runs the command, and prints its outcome. */
   protected override async catch(error: unknown): Promise<null> {
     if (getOs() !== 'darwin') throw error;
-    const { NeedsLinux } = await import('../../api/worlds/needs-linux.ts');
+    const { NeedsLinux } = await import('../../plan/worlds/needs-linux.ts');
     if (!(error instanceof NeedsLinux)) throw error;
     const { moveToContainer } = await import('./container/move.ts');
     const { args, flags } = await this.parse<

@@ -2,17 +2,17 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError, messageOf, throwUsageError } from '../../core/failure.ts';
-import { importFile } from '../../api/import-file.ts';
+import { importFile } from '../../plan/registry/import-file.ts';
 import {
   normalizeValue,
   toFlagName,
   toPropertyName,
   validateOptions,
-} from '../../api/options/accept.ts';
-import { readArguments } from '../../api/options/arguments.ts';
+} from '../../plan/options/accept.ts';
+import { readArguments } from '../../plan/options/arguments.ts';
 import { readTextFile } from '../../core/host/text-file.ts';
 import type { Given, Options } from '../../core/options/option.ts';
-import { runOptions } from '../../api/plan/options.ts';
+import { runOptions } from '../../plan/options.ts';
 import { isObject } from '../../core/json.ts';
 import { readJson } from '../../results/run-directory.ts';
 

@@ -1,6 +1,6 @@
 import { Flags, type Interfaces } from '@oclif/core';
-import { toFlagName } from '../../api/options/accept.ts';
-import { storeOption } from '../../api/options/store.ts';
+import { toFlagName } from '../../plan/options/accept.ts';
+import { storeOption } from '../../plan/options/store.ts';
 import type { Option, Options } from '../../core/options/option.ts';
 
 export const quietFlag = Flags.boolean({

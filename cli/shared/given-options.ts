@@ -1,4 +1,4 @@
-import { toFlagName } from '../../api/options/accept.ts';
+import { toFlagName } from '../../plan/options/accept.ts';
 import type { Given, Options } from '../../core/options/option.ts';
 
 /** oclif's parse result: the arguments, the flags, and the origin of each value. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type Command, CommandHelp, Help } from '@oclif/core';
-import { installation } from '../../api/package-root.ts';
+import { installation } from '../../core/host/package-root.ts';
 import { optionGroups } from '../../core/options/option.ts';
 
 /** A command with at most this many flags lists them without group headings. */

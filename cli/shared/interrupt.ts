@@ -1,5 +1,5 @@
 import { isatty } from 'node:tty';
-import { exitAfterHealing } from '../../api/exit-after-healing.ts';
+import { exitAfterHealing } from './exit-after-healing.ts';
 import { Termination } from '../../core/concurrent/termination.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 

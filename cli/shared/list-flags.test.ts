@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { runOptions } from '../../api/plan/options.ts';
-import { mergeOptions } from '../../campaign/merge/options.ts';
-import { exploreOptions } from '../../explore/options.ts';
+import { runOptions } from '../../plan/options.ts';
+import { mergeOptions } from '../../commands/campaign/merge/options.ts';
+import { exploreOptions } from '../../commands/explore/options.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 import { flagsFor } from './flags.ts';
 import { repeatListFlags } from './list-flags.ts';

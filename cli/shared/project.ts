@@ -1,10 +1,10 @@
 // What the project in and above the working directory says about its test. Only commands read it, so a
 // library call depends on nothing but its arguments.
 import { dirname, isAbsolute, join, relative } from 'node:path';
-import { toFlagName } from '../../api/options/accept.ts';
-import { type RunFlags, type TestFlags, testOptions } from '../../api/plan/options.ts';
-import { isPath } from '../../api/registry/find-system.ts';
-import { getCurrentProject, listAncestors } from '../../api/saved-data/project.ts';
+import { toFlagName } from '../../plan/options/accept.ts';
+import { type RunFlags, type TestFlags, testOptions } from '../../plan/options.ts';
+import { isPath } from '../../plan/registry/find-system.ts';
+import { getCurrentProject, listAncestors } from '../../commands/shared/saved-data/project.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { containsPath } from '../../core/host/contains-path.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';

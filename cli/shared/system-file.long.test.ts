@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { skipReports } from '../../reports/testing/skip-reports.ts';
-import type { CampaignPlan } from '../../campaign/campaign-plan.ts';
+import type { CampaignPlan } from '../../commands/campaign/campaign-plan.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 

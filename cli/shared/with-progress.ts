@@ -1,4 +1,4 @@
-import type { ProgressOptions } from '../../api/progress-options.ts';
+import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { interruptible } from './interrupt.ts';
 import { createStatusLine } from './progress-line.ts';
 

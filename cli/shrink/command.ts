@@ -1,7 +1,7 @@
 import { Args } from '@oclif/core';
-import { validateOptions } from '../../api/options/accept.ts';
-import { shrinkOptions } from '../../api/shrink/options.ts';
-import { tuneForSimulation } from '../../api/v8-flags.ts';
+import { validateOptions } from '../../plan/options/accept.ts';
+import { shrinkOptions } from '../../commands/shrink/options.ts';
+import { tuneForSimulation } from '../../commands/shared/v8-flags.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { historyFileFlags, pickHistoryFileOptions } from '../check/flags.ts';
 import { flagsFor, optionsAmong, quietFlag } from '../shared/flags.ts';
@@ -59,7 +59,7 @@ export default class Shrink extends BaseCommand {
       ...validateOptions(shrinkOptions, optionsAmong(shrinkOptions, flags)),
       ...pickHistoryFileOptions(flags),
     };
-    const { shrink } = await import('../../api/shrink/shrink.ts');
+    const { shrink } = await import('../../commands/shrink/shrink.ts');
     const { describeShrinking, outputShrink } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     tuneForSimulation();

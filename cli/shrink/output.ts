@@ -1,7 +1,7 @@
-import type { ShrinkStep } from '../../api/shrink/failed-run.ts';
+import type { ShrinkStep } from '../../commands/shrink/failed-run.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
-import type { ShrunkHistory } from '../../api/shrink/shrink-history.ts';
-import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
+import type { ShrunkHistory } from '../../commands/shrink/shrink-history.ts';
+import type { ShrunkRun } from '../../commands/shrink/shrink-plan.ts';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { plural } from '../../reports/format.ts';

@@ -1,7 +1,7 @@
 import { cpSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
+import type { ShrunkRun } from '../../commands/shrink/shrink-plan.ts';
 import { shrink } from '../../index.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 

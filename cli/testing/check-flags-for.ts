@@ -1,5 +1,5 @@
 import type { CheckFlags } from '../check/check-files.ts';
-import type { CheckedFile } from '../../api/check/check-source.ts';
+import type { CheckedFile } from '../../commands/check/check-source.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 
 /** Returns the default flags of `dtest check`, overridden by `given`. */

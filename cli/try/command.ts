@@ -1,7 +1,7 @@
 import { Args, Flags } from '@oclif/core';
-import { formatArguments } from '../../api/options/arguments.ts';
+import { formatArguments } from '../../plan/options/arguments.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
-import { tryOptions } from '../../api/try/options.ts';
+import { tryOptions } from '../../commands/try/options.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { wantsColor } from '../shared/color.ts';
@@ -62,7 +62,7 @@ export default class Try extends BaseCommand {
     const { loadProject } = await import('../shared/project.ts');
     const line = await this.parse(Try);
     const project = await loadProject();
-    const { tryConfigured } = await import('../../api/try/try-system.ts');
+    const { tryConfigured } = await import('../../commands/try/try-system.ts');
     const { UsageError } = await import('../../core/failure.ts');
     const { formatTryResult } = await import('./format.ts');
     const { withProgress } = await import('../shared/with-progress.ts');

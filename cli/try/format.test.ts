@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { TryCheck } from '../../api/try/try-check.ts';
-import type { TryResult } from '../../api/try/try-system.ts';
+import type { TryCheck } from '../../commands/try/try-check.ts';
+import type { TryResult } from '../../commands/try/try-system.ts';
 import { formatTryResult } from './format.ts';
 
 const links: TryCheck = {

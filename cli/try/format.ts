@@ -1,7 +1,7 @@
 import { apiWorkloadName } from '../../core/api/description.ts';
 import { stripVTControlCharacters } from 'node:util';
-import { type Exchange, type TryCheck, listApplicable } from '../../api/try/try-check.ts';
-import type { TryResult } from '../../api/try/try-system.ts';
+import { type Exchange, type TryCheck, listApplicable } from '../../commands/try/try-check.ts';
+import type { TryResult } from '../../commands/try/try-system.ts';
 import { findFirstError } from '../../core/cluster/log-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
 import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';

@@ -1,6 +1,6 @@
-import { tuneForSimulation } from '../../api/v8-flags.ts';
-import type { WorkerStep } from '../../campaign/queue/worker.ts';
-import { workerOptions } from '../../campaign/queue/worker-options.ts';
+import { tuneForSimulation } from '../../commands/shared/v8-flags.ts';
+import type { WorkerStep } from '../../commands/campaign/queue/worker.ts';
+import { workerOptions } from '../../commands/campaign/queue/worker-options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { flagsFor, optionsAmong, quietFlag } from '../shared/flags.ts';
 import { hideArgv } from '../shared/hide-argv.ts';
@@ -23,7 +23,7 @@ export default class Worker extends BaseCommand {
     const { flags } = await this.parse(Worker);
     const { quiet, queue } = flags as { readonly quiet: boolean; readonly queue?: string };
     hideArgv(queue, 'dtest worker');
-    const { worker } = await import('../../campaign/queue/worker.ts');
+    const { worker } = await import('../../commands/campaign/queue/worker.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { plural } = await import('../../reports/format.ts');
     tuneForSimulation();

@@ -9,7 +9,7 @@ import {
 } from '../../worlds/kubernetes/namespace.ts';
 import { parseManifest } from '../../worlds/kubernetes/objects.ts';
 import { adminContext, eventuallyInCluster } from '../../worlds/kubernetes/testing/cluster.ts';
-import { ownerMark } from '../../api/owner.ts';
+import { ownerMark } from '../../worlds/shared/owner.ts';
 import { resolveInstalled } from '../../cli/testing/installation.ts';
 
 interface Container {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { checkOne } from '../../api/testing/check-text.ts';
-import { check } from '../../api/check/check.ts';
+import { checkOne } from '../../commands/testing/check-text.ts';
+import { check } from '../../commands/check/check.ts';
 
 type Row = readonly [process: number, type: string, f: string, value: unknown];
 

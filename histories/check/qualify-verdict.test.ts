@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { checkRecords, checkText } from '../../api/testing/check-text.ts';
-import type { CheckedFile } from '../../api/check/check-source.ts';
-import { type CheckOptions, check } from '../../api/check/check.ts';
+import { checkRecords, checkText } from '../../commands/testing/check-text.ts';
+import type { CheckedFile } from '../../commands/check/check-source.ts';
+import { type CheckOptions, check } from '../../commands/check/check.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'dtest-weigh-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { check } from '../../api/check/check.ts';
+import { check } from '../../commands/check/check.ts';
 
 const events = (rows: readonly (readonly [f: string, value: unknown, answer: unknown])[]) =>
   rows.flatMap(([f, value, answer], process) => [

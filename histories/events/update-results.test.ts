@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { checkRecords, followChoices } from '../../api/testing/check-text.ts';
-import { type Row, put, sequence } from '../../api/testing/records.ts';
+import { checkRecords, followChoices } from '../../commands/testing/check-text.ts';
+import { type Row, put, sequence } from '../../commands/testing/records.ts';
 
 const call = (op: string, result: unknown, value?: unknown): Row => ({
   op,

@@ -2,11 +2,11 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isThorough } from '../../core/testing/tries.ts';
 import type { Json } from '../../core/json.ts';
-import { checkOne, checkText } from '../../api/testing/check-text.ts';
-import { toJsonLines } from '../../api/testing/records.ts';
-import type { CheckedFile } from '../../api/check/check-source.ts';
+import { checkOne, checkText } from '../../commands/testing/check-text.ts';
+import { toJsonLines } from '../../commands/testing/records.ts';
+import type { CheckedFile } from '../../commands/check/check-source.ts';
 import { sampleSize } from '../check/check-stream.ts';
-import type { CheckOptions } from '../../api/check/check.ts';
+import type { CheckOptions } from '../../commands/check/check.ts';
 
 type Row = readonly [f: string, input: Json, output?: Json, type?: string];
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { MappingFunction } from '../mapping/mapping-function.ts';
-import { checkRecords, followChoices } from '../../api/testing/check-text.ts';
-import { type Row, get, put, read, sequence, write } from '../../api/testing/records.ts';
-import type { CheckOptions } from '../../api/check/check.ts';
+import { checkRecords, followChoices } from '../../commands/testing/check-text.ts';
+import { type Row, get, put, read, sequence, write } from '../../commands/testing/records.ts';
+import type { CheckOptions } from '../../commands/check/check.ts';
 
 describe('an initial value beside the history', () => {
   const rest = [write(1), read(1)];

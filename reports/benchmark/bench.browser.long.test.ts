@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { compareBenches } from '../../benchmark/compare/compare-benches.ts';
+import { compareBenches } from '../../commands/bench/compare/compare-benches.ts';
 import { sampleBench } from '../testing/sample-bench.ts';
 import { lacksBrowser, overflow, shareBrowser } from '../testing/shared-browser.ts';
 import { buildBenchCharts } from './charts.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, beforeAll } from 'vitest';
-import { compareBenches } from '../../benchmark/compare/compare-benches.ts';
+import { compareBenches } from '../../commands/bench/compare/compare-benches.ts';
 import type { Bench } from '../../core/run/bench.ts';
 import type { Comparison } from '../../core/run/comparison.ts';
 import { revealHiddenCharacters } from '../../core/visible-text.ts';

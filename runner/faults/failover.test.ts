@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
-import { getBundledParts } from '../../api/registry/parts.ts';
+import { getBundledParts } from '../../plan/registry/parts.ts';
 import { type Script, apply, rejected, runScript } from '../testing/scripted-cluster.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 

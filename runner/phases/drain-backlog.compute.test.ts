@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../api/evaluate/simulate.ts';
-import { planCommand } from '../../api/testing/plans.ts';
-import { getBundledParts } from '../../api/registry/parts.ts';
+import { simulate } from '../../commands/shared/evaluate/simulate.ts';
+import { planCommand } from '../../commands/testing/plans.ts';
+import { getBundledParts } from '../../plan/registry/parts.ts';
 import { findSeed } from '../../core/testing/find-seed.ts';
 
 it('a cluster that retrying clients have overloaded gets the time to recover', async () => {

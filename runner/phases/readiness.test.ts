@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, it } from 'vitest';
-import { getBundledSystem } from '../../api/registry/find-system.ts';
+import { getBundledSystem } from '../../plan/registry/find-system.ts';
 import type { Clock } from '../../core/time/clock.ts';
 import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';

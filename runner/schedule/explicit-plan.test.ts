@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../api/evaluate/simulate.ts';
-import { planBundled } from '../../api/testing/plans.ts';
+import { simulate } from '../../commands/shared/evaluate/simulate.ts';
+import { planBundled } from '../../commands/testing/plans.ts';
 import type { HistoryEvent } from '../../core/history/event.ts';
 import { createExplicitPlan } from './explicit-plan.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planBundled } from '../../api/testing/plans.ts';
+import { planBundled } from '../../commands/testing/plans.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { Witness } from '../../core/verdict/witness.ts';
 import { listRerunPasses } from './rerun-passes.ts';

@@ -1,9 +1,9 @@
-import { getBundledParts } from '../../api/registry/parts.ts';
-import { createChecker } from '../../api/plan/checker-options.ts';
-import { adaptToWorkload } from '../../api/registry/workload-support.ts';
-import { type RunFlags, defaultRunOptions } from '../../api/plan/options.ts';
-import { createPlan } from '../../api/plan/plan.ts';
-import { createTest } from '../../api/plan/create-test.ts';
+import { getBundledParts } from '../../plan/registry/parts.ts';
+import { createChecker } from '../../plan/checker-options.ts';
+import { adaptToWorkload } from '../../plan/registry/workload-support.ts';
+import { type RunFlags, defaultRunOptions } from '../../plan/options.ts';
+import { createPlan } from '../../plan/plan.ts';
+import { createTest } from '../../plan/create-test.ts';
 import type { Cluster, Link } from '../../core/cluster/cluster.ts';
 import { type Op, type OpEvent, type Outcome, isFaultEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';

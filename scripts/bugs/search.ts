@@ -4,14 +4,14 @@ import type { Plan, Results } from '../../core/run/run.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { classifyFailure } from '../../diagnosis/failure-kind.ts';
 import { bundledSystems } from '../../systems/index.ts';
-import { parseArguments } from '../../api/options/arguments.ts';
-import { runOptions } from '../../api/plan/options.ts';
-import { formatRunCommand } from '../../api/plan/command-line.ts';
-import type { ScheduledFault } from '../../api/plan/fault-schedule.ts';
-import { getBundledSystem } from '../../api/registry/find-system.ts';
-import { getBundledParts } from '../../api/registry/parts.ts';
-import { createPlan } from '../../api/plan/plan.ts';
-import { simulate } from '../../api/evaluate/simulate.ts';
+import { parseArguments } from '../../plan/options/arguments.ts';
+import { runOptions } from '../../plan/options.ts';
+import { formatRunCommand } from '../../plan/command-line.ts';
+import type { ScheduledFault } from '../../plan/fault-schedule.ts';
+import { getBundledSystem } from '../../plan/registry/find-system.ts';
+import { getBundledParts } from '../../plan/registry/parts.ts';
+import { createPlan } from '../../plan/plan.ts';
+import { simulate } from '../../commands/shared/evaluate/simulate.ts';
 
 /** A search for one planted bug: `dtest run` arguments that are tried with successive seeds. */
 export interface BugSearch {

@@ -45,6 +45,6 @@ it.each([
 
 it.runIf(isThorough)('resolves every entry point of dtest', () => {
   expect(findEntryPoints(join(import.meta.dirname, '../..'))).toContain(
-    'benchmark/load/thread/metronome.ts',
+    'commands/bench/load/thread/metronome.ts',
   );
 });

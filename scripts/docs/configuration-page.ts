@@ -1,4 +1,4 @@
-import { runOptions } from '../../api/plan/options.ts';
+import { runOptions } from '../../plan/options.ts';
 import { exitCodes, type Status } from '../../core/verdict/exit-codes.ts';
 import { defaultPool } from '../../docker/subnets.ts';
 import { latencyFigures, minOperationsByFigure } from '../../runner/verdict/thresholds.ts';

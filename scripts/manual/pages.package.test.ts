@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { startTestRedis } from '../../campaign/queue/testing/redis.ts';
+import { startTestRedis } from '../../commands/campaign/queue/testing/redis.ts';
 import { importInstalled, resolveInstalled } from '../../cli/testing/installation.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';

@@ -1,7 +1,7 @@
 // Runs the benchmarks that docs/evidence.md names, on small inputs. Each checks dtest's verdicts itself.
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { packageRoot } from '../../api/package-root.ts';
+import { packageRoot } from '../../core/host/package-root.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { layouts } from './command/large-history.ts';
 

@@ -3,11 +3,11 @@
 //   node scripts/perf/go-simulation.ts SYSTEM_FILE [SEEDS]
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createPlan } from '../../api/plan/plan.ts';
-import { validateOptions } from '../../api/options/accept.ts';
-import { runOptions } from '../../api/plan/options.ts';
-import { simulate } from '../../api/evaluate/simulate.ts';
-import { createRunRequest } from '../../api/run/run.ts';
+import { createPlan } from '../../plan/plan.ts';
+import { validateOptions } from '../../plan/options/accept.ts';
+import { runOptions } from '../../plan/options.ts';
+import { simulate } from '../../commands/shared/evaluate/simulate.ts';
+import { createRunRequest } from '../../commands/run/run.ts';
 
 const [system, seeds = '10'] = process.argv.slice(2);
 

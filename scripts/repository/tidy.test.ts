@@ -2,7 +2,7 @@ import { existsSync, globSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
-const belowApi = [
+const belowPlan = [
   'core',
   'bundled',
   'checkers',
@@ -36,12 +36,10 @@ const mayImport: Record<string, readonly string[]> = {
   docker: ['core', 'worlds'],
   workloads: ['core', 'checkers'],
   runner: ['core', 'checkers', 'diagnosis', 'workloads'],
-  api: belowApi,
-  benchmark: [...belowApi, 'api'],
-  campaign: [...belowApi, 'api'],
-  explore: [...belowApi, 'api'],
-  cli: [...belowApi, 'api', 'benchmark', 'campaign', 'explore', 'index.ts'],
-  scripts: [...belowApi, 'api', 'benchmark', 'campaign', 'explore', 'cli', 'index.ts'],
+  plan: belowPlan,
+  commands: [...belowPlan, 'plan'],
+  cli: [...belowPlan, 'plan', 'commands', 'index.ts'],
+  scripts: [...belowPlan, 'plan', 'commands', 'cli', 'index.ts'],
 };
 
 const root = join(import.meta.dirname, '../..');
@@ -96,43 +94,60 @@ describe.each(directories)('%s/', (directory) => {
   });
 });
 
-/** The directories of `api/`. Each may import only earlier ones, and the files beside them. */
-const apiLayers = [
-  'threads',
-  'options',
-  'registry',
-  'worlds',
-  'plan',
-  'evaluate',
-  'saved-data',
-  'readers',
-  'check',
-  'explain',
-  'run',
-  'experiment',
-  'attempts',
-  'bugs',
-  'replay',
-  'shrink',
-  'try',
-];
+/**
+ * The order within a directory: each entry may import only itself and earlier ones. `.` stands for
+ * the files beside the subdirectories.
+ */
+const layers = {
+  plan: ['options', 'registry', 'worlds', '.'],
+  commands: [
+    'shared',
+    'run',
+    'check',
+    'remember',
+    'replay',
+    'shrink',
+    'try',
+    'campaign',
+    'bench',
+    'explore',
+  ],
+  'commands/shared': [
+    '.',
+    'threads',
+    'evaluate',
+    'saved-data',
+    'readers',
+    'explain',
+    'runs',
+    'experiment',
+    'attempts',
+    'bugs',
+  ],
+  histories: ['.', 'mapping', 'events', 'formats', 'check', 'review'],
+};
 
-const historiesLayers = ['mapping', 'events', 'formats', 'check', 'review'];
-
-it.each([
-  ['api', apiLayers],
-  ['histories', historiesLayers],
-])('imports within %s/ point one way', (directory, layers) => {
-  const layerOf = (path: string): number => layers.indexOf(path.split('/')[1] ?? '');
-  const wrong = sources(join(root, directory))
+describe.each(Object.entries(layers))('within %s/', (directory, order) => {
+  const paths = sources(join(root, directory))
     .filter(isProduct)
-    .flatMap((path) =>
-      importsOf(path)
-        .filter((target) => target.startsWith(`${directory}/`))
-        .filter((target) => layerOf(target) > layerOf(relative(root, path)))
-        .map((target) => `${relative(root, path)} imports ${target}`),
+    .map((path) => relative(root, path));
+  const layerOf = (path: string): number => {
+    const [first = '', second] = relative(directory, path).split('/');
+    return order.indexOf(second === undefined ? '.' : first);
+  };
+
+  it('every file has a place in the order', () => {
+    expect(paths.filter((path) => layerOf(path) < 0)).toEqual([]);
+  });
+
+  it('imports point one way', () => {
+    const wrong = paths.flatMap((path) =>
+      importsOf(join(root, path))
+        .filter((target) => target.startsWith(`${directory}/`) && layerOf(target) > layerOf(path))
+        .map((target) => `${path} imports ${target}`),
     );
-  expect(wrong).toEqual([]);
+    expect(wrong).toEqual([]);
+  });
 });
 
 it('the simulated kernel imports no guest, and no guest imports another', () => {

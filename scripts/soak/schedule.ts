@@ -1,4 +1,4 @@
-import type { RunFlags } from '../../api/plan/options.ts';
+import type { RunFlags } from '../../plan/options.ts';
 import type { WorldName } from '../../core/cluster/cluster.ts';
 import { isAvailableIn } from '../../core/faults/nemesis.ts';
 import { rngOf } from '../../core/math/rng.ts';

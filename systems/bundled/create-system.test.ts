@@ -3,7 +3,7 @@ import { type Settings, withDefaults } from '../../core/options/settings.ts';
 import type { NodeConfig } from '../../core/system/system.ts';
 import { bundledSystems as systems } from '../index.ts';
 import { type Socket, createServer } from 'node:net';
-import { realClock } from '../../api/real-clock.ts';
+import { realClock } from '../../worlds/shared/real-clock.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { listen } from '../../worlds/local/proxy/forwarder.ts';
 import { quorum } from './quorum.ts';

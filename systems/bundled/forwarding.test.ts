@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../api/evaluate/simulate.ts';
-import { planCommand } from '../../api/testing/plans.ts';
+import { simulate } from '../../commands/shared/evaluate/simulate.ts';
+import { planCommand } from '../../commands/testing/plans.ts';
 
 it('a duplicate of a forwarded write is not both rejected and applied', async () => {
   const plan = planCommand(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getDistanceDefaults, resolveSettings } from '../../api/plan/settings.ts';
+import { getDistanceDefaults, resolveSettings } from '../../plan/settings.ts';
 import { nodeIds } from '../../core/cluster/node-id.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { Settings } from '../../core/options/settings.ts';

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { realClock as clock } from '../../api/real-clock.ts';
+import { realClock as clock } from '../../worlds/shared/real-clock.ts';
 import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { Client } from '../../core/system/system.ts';

@@ -1,4 +1,4 @@
-import { realClock } from '../../api/real-clock.ts';
+import { realClock } from '../../worlds/shared/real-clock.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { Op, Outcome } from '../../core/history/event.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { findSystem } from '../../api/registry/find-system.ts';
+import { findSystem } from '../../plan/registry/find-system.ts';
 import { type Cluster, isPausable } from '../../core/cluster/cluster.ts';
 import type { System } from '../../core/system/system.ts';
 import type { World } from '../../core/cluster/world.ts';

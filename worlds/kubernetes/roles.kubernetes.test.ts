@@ -1,8 +1,8 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { ownerMark } from '../../api/owner.ts';
-import { loadWorld } from '../../api/worlds/worlds.ts';
+import { ownerMark } from '../shared/owner.ts';
+import { loadWorld } from '../../plan/worlds/worlds.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { http } from '../../systems/custom/clients/http-requests.ts';

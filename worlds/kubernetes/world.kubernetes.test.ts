@@ -1,9 +1,9 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ownerMark } from '../../api/owner.ts';
-import { realClock } from '../../api/real-clock.ts';
-import { loadWorld } from '../../api/worlds/worlds.ts';
+import { ownerMark } from '../shared/owner.ts';
+import { realClock } from '../shared/real-clock.ts';
+import { loadWorld } from '../../plan/worlds/worlds.ts';
 import {
   type Cluster,
   type Node,

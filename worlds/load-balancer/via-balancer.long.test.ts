@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import type { RunOptions } from '../../api/run/run.ts';
-import { type RecordedResult, runWithoutReports } from '../../api/testing/run-without-reports.ts';
+import type { RunOptions } from '../../commands/run/run.ts';
+import {
+  type RecordedResult,
+  runWithoutReports,
+} from '../../commands/testing/run-without-reports.ts';
 
 const store = createSuiteDirectory();
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { findSystem } from '../../../api/registry/find-system.ts';
+import { findSystem } from '../../../plan/registry/find-system.ts';
 import { configureNodes } from '../../../worlds/simulator/linux/layout.ts';
 import { fence, initProject } from './testing/init-project.ts';
 

@@ -2,7 +2,7 @@
 import { createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Client } from '../../../core/system/system.ts';
-import { realClock } from '../../../api/real-clock.ts';
+import { realClock } from '../../../worlds/shared/real-clock.ts';
 import { listen } from '../../../systems/custom/testing/loopback.ts';
 import { nodeAt } from '../../../systems/custom/testing/odd-server.ts';
 import { quote } from './code.ts';

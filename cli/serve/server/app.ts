@@ -11,8 +11,8 @@ import { messageOf } from '../../../core/message-of.ts';
 import {
   buildComparisonCharts,
   compareSources,
-} from '../../../benchmark/compare/command/compare.ts';
-import { openSources } from '../../../benchmark/compare/command/sources.ts';
+} from '../../../commands/bench/compare/command/compare.ts';
+import { openSources } from '../../../commands/bench/compare/command/sources.ts';
 import { renderComparisonPage } from '../../../reports/comparison/page.ts';
 import { shorten } from '../../../core/visible-text.ts';
 import { moduleText } from '../../../reports/package-files.ts';

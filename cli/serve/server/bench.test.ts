@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { sampleBench } from '../../../benchmark/compare/testing/sample-bench.ts';
+import { sampleBench } from '../../../commands/bench/compare/testing/sample-bench.ts';
 import { serveSampleStore } from './testing/served-store.ts';
 
 const { store, request, requestDeletion, follow } = await serveSampleStore();

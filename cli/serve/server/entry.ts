@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import { isInUse } from '../../../api/directory-owner.ts';
+import { isInUse } from '../../../commands/shared/directory-owner.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { type ResultKind, detectKind } from '../../../results/kinds.ts';
 import { type EntrySummary, describeResult, noSummary } from './describe-result.ts';

@@ -8,7 +8,7 @@ import { progressFile } from '../../../results/progress-file.ts';
 import { type EntrySummary, describeBench } from './describe-result.ts';
 import { type Entry, readEntry } from './entry.ts';
 import { waitForNextPoll } from './live.ts';
-import { readBench } from '../../../benchmark/run/read-bench.ts';
+import { readBench } from '../../../commands/bench/run/read-bench.ts';
 
 /** The state of a benchmark in progress, as sent to its page. */
 export interface LiveBench extends Pick<

@@ -12,7 +12,7 @@ import { historyFile } from '../../../results/run-directory.ts';
 import type { Progress } from '../../../runner/test.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { type Entry, readEntry } from './entry.ts';
-import { readTest } from '../../../api/readers/read-test.ts';
+import { readTest } from '../../../commands/shared/readers/read-test.ts';
 
 /** The state of a run in progress, as sent to its page. */
 export interface LiveState extends Pick<Progress, 'ok' | 'fail' | 'info' | 'mismatch' | 'faults'> {

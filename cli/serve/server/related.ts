@@ -1,4 +1,4 @@
-import type { CampaignOutcome } from '../../../campaign/read-campaign.ts';
+import type { CampaignOutcome } from '../../../commands/campaign/read-campaign.ts';
 import { isObject } from '../../../core/json.ts';
 import { type EntryId, formatEntryId, parseEntryId } from './paths.ts';
 

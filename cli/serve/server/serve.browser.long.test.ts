@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../../core/testing/eventually.ts';
-import { sampleBench } from '../../../benchmark/compare/testing/sample-bench.ts';
+import { sampleBench } from '../../../commands/bench/compare/testing/sample-bench.ts';
 import type { WatchedPage } from '../../../reports/testing/browser.ts';
 import { lacksBrowser, overflow, shareBrowser } from '../../../reports/testing/shared-browser.ts';
 import { bin } from '../../testing/installation.ts';

@@ -1,4 +1,4 @@
-import { ownerFile } from '../../../api/directory-owner.ts';
+import { ownerFile } from '../../../commands/shared/directory-owner.ts';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mapConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';

@@ -1,4 +1,4 @@
-import { benchToSide } from '../../../benchmark/compare/bench-side.ts';
+import { benchToSide } from '../../../commands/bench/compare/bench-side.ts';
 import type { Bench } from '../../../core/run/bench.ts';
 import { describeCellById } from '../../../reports/benchmark/cell-labels.ts';
 import { summarizeCells } from '../../../reports/benchmark/cells.ts';

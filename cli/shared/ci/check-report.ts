@@ -5,7 +5,7 @@ import {
   junitDocument,
 } from '../../../reports/junit-document.ts';
 import { cell } from '../../../reports/markup/markdown-text.ts';
-import type { CheckedFile } from '../../../api/check/check-source.ts';
+import type { CheckedFile } from '../../../commands/check/check-source.ts';
 import { formatMarkdownTable } from '../../../reports/table.ts';
 import { formatVerdictMarkdown } from '../../../reports/verdict-marks.ts';
 import { formatEvidenceLines } from '../../check/evidence-lines.ts';

@@ -1,9 +1,9 @@
 import { chmodSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { compareBenches } from '../../../benchmark/compare/compare-benches.ts';
-import { parseGates } from '../../../benchmark/compare/gate.ts';
-import { sampleBench } from '../../../benchmark/compare/testing/sample-bench.ts';
+import { compareBenches } from '../../../commands/bench/compare/compare-benches.ts';
+import { parseGates } from '../../../commands/bench/compare/gate.ts';
+import { sampleBench } from '../../../commands/bench/compare/testing/sample-bench.ts';
 import type { Bench } from '../../../core/run/bench.ts';
 import { createWorkspace } from '../../testing/workspace.ts';
 import { expectFits, validator } from './testing/schemas.ts';

@@ -2,8 +2,8 @@
 // path in the output opens on the Mac.
 import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { installation } from '../../../api/package-root.ts';
-import { findProjectRoot, listAncestors } from '../../../api/saved-data/project.ts';
+import { installation } from '../../../core/host/package-root.ts';
+import { findProjectRoot, listAncestors } from '../../../commands/shared/saved-data/project.ts';
 import { containsPath } from '../../../core/host/contains-path.ts';
 import { getCacheDirectory } from '../../../core/host/platform.ts';
 import type { System } from '../../../core/system/system.ts';

@@ -4,10 +4,10 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { installation } from '../../../api/package-root.ts';
-import { ownerMark } from '../../../api/owner.ts';
-import { describeCommit } from '../../../api/saved-data/project.ts';
-import { cleanAfterExit } from '../../../api/worlds/worlds.ts';
+import { installation } from '../../../core/host/package-root.ts';
+import { ownerMark } from '../../../worlds/shared/owner.ts';
+import { describeCommit } from '../../../commands/shared/saved-data/project.ts';
+import { cleanAfterExit } from '../../../plan/worlds/worlds.ts';
 import { messageOf } from '../../../core/failure.ts';
 import { type NoteForHost, readNotes, writeAnswers } from '../../../core/host/host-exchange.ts';
 import { getCacheDirectory } from '../../../core/host/platform.ts';
@@ -97,8 +97,9 @@ async function finishNotes(notes: readonly NoteForHost[]): Promise<string[]> {
 }
 
 async function drawCharts(path: string): Promise<readonly string[]> {
-  const { openRun, readStatusSamples, toRun } = await import('../../../api/run/open-run.ts');
-  const { renderCharts } = await import('../../../api/run/render-reports.ts');
+  const { openRun, readStatusSamples, toRun } =
+    await import('../../../commands/shared/runs/open-run.ts');
+  const { renderCharts } = await import('../../../commands/shared/runs/render-reports.ts');
   try {
     const saved = await openRun(path, path);
     const { results, directory } = saved;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../api/evaluate/simulate.ts';
-import { type PlanChoices, planCommand, simulateChanged } from '../../../api/testing/plans.ts';
+import { simulate } from '../../../commands/shared/evaluate/simulate.ts';
+import { type PlanChoices, planCommand, simulateChanged } from '../../../commands/testing/plans.ts';
 import type { BalancerState } from '../../../bundled/protocols/balancer/state.ts';
 import type { QuorumState } from '../../../bundled/protocols/quorum/state.ts';
 import type { Op, Outcome } from '../../../core/history/event.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { simulateChanged } from '../../../api/testing/plans.ts';
+import { simulateChanged } from '../../../commands/testing/plans.ts';
 import type { Op } from '../../../core/history/event.ts';
 import type { Results } from '../../../core/run/run.ts';
 import { interceptRequests, timeout } from '../../testing/changed-systems.ts';

@@ -2,7 +2,7 @@
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { packageRoot } from '../../../api/package-root.ts';
+import { packageRoot } from '../../../core/host/package-root.ts';
 import { measure } from '../command/measure.ts';
 import { describeMachine } from '../machine.ts';
 import { readScriptFlags } from '../script-flags.ts';

@@ -1,7 +1,7 @@
 // The commands that `npm run bench:campaigns` times, and the project in which they run.
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { packageRoot } from '../../../api/package-root.ts';
+import { packageRoot } from '../../../core/host/package-root.ts';
 
 export interface Case {
   readonly name: string;

@@ -3,7 +3,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { packageRoot } from '../../../api/package-root.ts';
+import { packageRoot } from '../../../core/host/package-root.ts';
 import type { CampaignSummary } from '../../../core/run/campaign-summary.ts';
 import { measure } from '../command/measure.ts';
 import { describeMachine } from '../machine.ts';

@@ -4,7 +4,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
-import type { CheckedFile } from '../../../api/check/check-source.ts';
+import type { CheckedFile } from '../../../commands/check/check-source.ts';
 import { textTable } from '../../../reports/text-table.ts';
 import { describeMachine } from '../machine.ts';
 import { readScriptFlags } from '../script-flags.ts';

@@ -2,8 +2,11 @@
 import {
   measureOverallRates,
   overallScenarios,
-} from '../../../benchmark/compare/testing/overall-scenarios.ts';
-import { measureDetectionRate, scenarios } from '../../../benchmark/compare/testing/scenarios.ts';
+} from '../../../commands/bench/compare/testing/overall-scenarios.ts';
+import {
+  measureDetectionRate,
+  scenarios,
+} from '../../../commands/bench/compare/testing/scenarios.ts';
 
 const trials = 10_000;
 const overallTrials = 3000;

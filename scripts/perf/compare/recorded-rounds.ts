@@ -1,9 +1,9 @@
 // Prints how often `dtest compare` reports a difference in benchmarks that are resampled from
 // recorded rounds. Usage: node scripts/perf/compare/recorded-rounds.ts BENCHMARK_DIRECTORY...
-import { benchToSide, listSubjects } from '../../../benchmark/compare/bench-side.ts';
-import { openBench } from '../../../benchmark/compare/command/sources.ts';
-import { computeMean, computeVariance } from '../../../benchmark/compare/intervals.ts';
-import { measureRecordedRate } from '../../../benchmark/compare/testing/scenarios.ts';
+import { benchToSide, listSubjects } from '../../../commands/bench/compare/bench-side.ts';
+import { openBench } from '../../../commands/bench/compare/command/sources.ts';
+import { computeMean, computeVariance } from '../../../commands/bench/compare/intervals.ts';
+import { measureRecordedRate } from '../../../commands/bench/compare/testing/scenarios.ts';
 import type { Bench } from '../../../core/run/bench.ts';
 
 const trials = 10_000;

@@ -2,7 +2,7 @@
 import { writeFile, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defineShop, schema } from '../../../explore/testing/shop-system.ts';
+import { defineShop, schema } from '../../../commands/explore/testing/shop-system.ts';
 import { explore, postgres } from '../../../index.ts';
 import { median } from '../statistics.ts';
 

@@ -1,6 +1,6 @@
 // Measures comparing and restoring three small tables, alone and beside 200 tables with a million rows.
-import { SqlSnapshot } from '../../../explore/snapshot/sql.ts';
-import { schema, startServer } from '../../../explore/testing/ticket-system.ts';
+import { SqlSnapshot } from '../../../commands/explore/snapshot/sql.ts';
+import { schema, startServer } from '../../../commands/explore/testing/ticket-system.ts';
 import { mysql, postgres } from '../../../index.ts';
 import { openDatabase } from '../../../systems/databases/database-client.ts';
 import { median } from '../statistics.ts';

@@ -1,4 +1,4 @@
-import { chooseWorld } from '../../../api/worlds/worlds.ts';
+import { chooseWorld } from '../../../plan/worlds/worlds.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { measuredFile, noRuns, readMeasured, addRun, writeMeasured } from './measured.ts';

@@ -1,9 +1,9 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { measurePeriod } from '../../../benchmark/load/metrics/measurement.ts';
-import { type LoadGenerator, createLoadGenerator } from '../../../benchmark/load/generator.ts';
-import type { LoadJob } from '../../../benchmark/load/job.ts';
+import { measurePeriod } from '../../../commands/bench/load/metrics/measurement.ts';
+import { type LoadGenerator, createLoadGenerator } from '../../../commands/bench/load/generator.ts';
+import type { LoadJob } from '../../../commands/bench/load/job.ts';
 import { allocateAddresses } from '../../../bundled/server/testing/ports.ts';
 import type { Address } from '../../../core/cluster/cluster.ts';
 

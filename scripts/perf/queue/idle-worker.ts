@@ -3,9 +3,9 @@ import {
   type Batch,
   responseQueue,
   runsQueue,
-} from '../../../campaign/queue/batch.ts';
-import { type QueueMessage, connectBroker } from '../../../campaign/queue/broker.ts';
-import type { Digest } from '../../../campaign/digest.ts';
+} from '../../../commands/campaign/queue/batch.ts';
+import { type QueueMessage, connectBroker } from '../../../commands/campaign/queue/broker.ts';
+import type { Digest } from '../../../commands/campaign/digest.ts';
 
 /** The typical wall-clock cost of a simulated minute. */
 const wallMs = 70;

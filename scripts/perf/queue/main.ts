@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { type CampaignOptions, campaign, merge } from '../../../index.ts';
-import { type TestRedis, startTestRedis } from '../../../campaign/queue/testing/redis.ts';
+import { type TestRedis, startTestRedis } from '../../../commands/campaign/queue/testing/redis.ts';
 import { print } from '../print.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { median } from '../statistics.ts';

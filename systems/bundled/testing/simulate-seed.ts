@@ -1,8 +1,8 @@
-import { parseArguments } from '../../../api/options/arguments.ts';
-import { getBundledParts } from '../../../api/registry/parts.ts';
-import { runOptions } from '../../../api/plan/options.ts';
-import { createPlan } from '../../../api/plan/plan.ts';
-import { type SimulationResult, simulate } from '../../../api/evaluate/simulate.ts';
+import { parseArguments } from '../../../plan/options/arguments.ts';
+import { getBundledParts } from '../../../plan/registry/parts.ts';
+import { runOptions } from '../../../plan/options.ts';
+import { createPlan } from '../../../plan/plan.ts';
+import { type SimulationResult, simulate } from '../../../commands/shared/evaluate/simulate.ts';
 import type { AnyProtocol } from '../../../bundled/protocols/store.ts';
 import { splitArguments } from '../../../core/protocol/bug.ts';
 import type { Counters } from '../../../core/protocol/protocol.ts';

@@ -1,4 +1,4 @@
-import { realClock } from '../../../api/real-clock.ts';
+import { realClock } from '../../../worlds/shared/real-clock.ts';
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { Op, Outcome } from '../../../core/history/event.ts';
 import { nodeIds } from '../../../core/cluster/node-id.ts';

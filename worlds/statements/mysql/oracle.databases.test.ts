@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { importInstalled } from '../../../cli/testing/installation.ts';
-import { startServer } from '../../../explore/testing/ticket-system.ts';
+import { startServer } from '../../../commands/explore/testing/ticket-system.ts';
 import type { RequestList } from '../../../index.ts';
 import { type DatabaseClient, openDatabase } from '../../../systems/databases/database-client.ts';
 import { defineOracleMysql, oraclePython } from '../../../systems/databases/testing/oracle.ts';

@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ownerFile } from '../../../../api/directory-owner.ts';
-import { ownerMark } from '../../../../api/owner.ts';
+import { ownerFile } from '../../../../commands/shared/directory-owner.ts';
+import { ownerMark } from '../../../../worlds/shared/owner.ts';
 import type { Bench } from '../../../../core/run/bench.ts';
 import type { HistoryEvent } from '../../../../core/history/event.ts';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getRequestListener } from '@hono/node-server';
 import { expect } from 'vitest';
-import { findSystem } from '../../../../api/registry/find-system.ts';
+import { findSystem } from '../../../../plan/registry/find-system.ts';
 import type { NodeEnv } from '../../../../bundled/async-node/env.ts';
 import { openRealFiles } from '../../../../bundled/async-node/real/files.ts';
 import type { Cluster } from '../../../../core/cluster/cluster.ts';

@@ -1,0 +1,41 @@
+import { openClusters } from '../../worlds/existing/open-clusters.ts';
+import { escapeOutput } from '../../reports/markup/terminal.ts';
+import { messageOf } from '../../core/failure.ts';
+
+let isHealing = false;
+
+/**
+ * Exits without unwinding the stack, but first heals every existing cluster: unlike a cluster that dtest started,
+ * it stays in use afterwards. With `force`, a call during that healing exits immediately.
+ */
+export function exitAfterHealing(exitCode: number, { force = false } = {}): void {
+  if (isHealing && !force) return;
+  if (isHealing || openClusters.size === 0) process.exit(exitCode);
+  isHealing = true;
+  process.stderr.write(
+    'dtest: healing the cluster before exiting; press Ctrl-C again to leave that to dtest clean\n',
+  );
+  const heals = [...openClusters].map(async (cluster) => {
+    try {
+      await cluster[Symbol.asyncDispose]();
+    } catch (error) {
+      process.stderr.write(`dtest: ${escapeOutput(messageOf(error))}\n`);
+    }
+  });
+  void Promise.all(heals).then(() => process.exit(exitCode));
+}
+
+/**
+ * Lets the process end by itself, unless something such as an open socket keeps it alive. `process.exit` can
+ * deadlock with a compiler thread that is still busy (https://github.com/nodejs/node/issues/54918).
+ */
+export function exitWhenIdle(exitCode: number): void {
+  if (isHealing || openClusters.size > 0) {
+    exitAfterHealing(exitCode);
+    return;
+  }
+  // The result is final, whatever a leftover callback of the user's code does.
+  process.removeAllListeners('beforeExit').removeAllListeners('uncaughtException');
+  process.on('uncaughtException', () => undefined).on('exit', () => (process.exitCode = exitCode));
+  setTimeout(() => process.exit(exitCode), 100).unref();
+}

@@ -1,0 +1,151 @@
+import { createBudget } from '../../../plan/options/budget.ts';
+import { watchLogLines } from '../../shared/bugs/project-bugs.ts';
+import { runUntilPassed } from '../../shared/bugs/run-until-passed.ts';
+import { type SeedPlanner, createSeedPlanner, withSettings } from '../../shared/bugs/seed-plan.ts';
+import { formatRunCommand } from '../../../plan/command-line.ts';
+import { loadParts } from '../../../plan/registry/parts.ts';
+import { assertValuesTrusted, queueOrigin } from '../../shared/saved-data/trust.ts';
+import { UsageError } from '../../../core/failure.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import type { Plan } from '../../../core/run/run.ts';
+import {
+  type Attempt,
+  type AttemptOutcome,
+  describeHiding,
+  judgeAttempt,
+} from '../../../diagnosis/bugs/attempts.ts';
+import { isKnown } from '../../../diagnosis/bugs/matching.ts';
+import { findCommonestReason } from '../../../diagnosis/failure-kind.ts';
+import { type Digest, listDigestBugsAndDoubts } from '../digest.ts';
+import type { RunPool } from '../simulator-pool.ts';
+import type { Confirmation } from '../thread.ts';
+import { listDoubtKinds } from './known-runs.ts';
+import type { RegressionLine, RegressionTest } from './regressions.ts';
+
+export interface RegressionContext {
+  readonly pool: RunPool;
+  /** How many runs the pool executes at once. */
+  readonly workers: number;
+  /** The campaign's first seed. A nightly campaign with new seeds thus gets new ones here too. */
+  readonly firstSeed: number;
+  /** Where to save a run with a finding. Absent with `--save 0`. */
+  readonly store: string | undefined;
+  readonly trustValues: boolean;
+  readonly signal: AbortSignal;
+  readonly onProgress: (passes: number) => void;
+}
+
+/** Some runs are inconclusive. If nearly all do, the plan no longer suits the system. */
+const maxRunsPerPass = 10;
+
+/** Runs the plan of a fixed bug. Resolves with undefined if the signal ended the test first. */
+export async function runRegressionTest(
+  test: RegressionTest,
+  context: RegressionContext,
+): Promise<RegressionLine | undefined> {
+  const { key, needed, file, scope } = test;
+  const { pool, workers, signal, onProgress } = context;
+  const planFor = await createPlanner(test, context);
+  const base = rngOf(context.firstSeed, 'regression').int(0, 2 ** 31);
+  let kept: Promise<RegressionLine['suspect']> | undefined;
+  let searchedRuns = 0;
+  let ambiguousRuns = 0;
+  const attempt = async (plan: Plan): Promise<AttemptOutcome | undefined> => {
+    let outcome: AttemptOutcome | undefined;
+    await pool.simulateAll([{ plan }], {
+      signal,
+      onResult(_, digest) {
+        const run = toAttempt(digest);
+        outcome = judgeAttempt(run, { bug: file, remembered: scope.remembered });
+        const [known] = run.bugs.every((bug) => isKnown(scope.remembered, bug)) ? run.bugs : [];
+        // A campaign puts such a failure down to the known bug, and so must its test.
+        if (outcome.kind === 'recurred' && known !== undefined && !run.hasGap) {
+          outcome = describeHiding(known);
+          ambiguousRuns++;
+        }
+        if (outcome.kind === 'passed') searchedRuns++;
+        else if (outcome.kind !== 'inconclusive')
+          kept ??= keepSuspect(test, { plan, digest, searchedRuns }, context);
+      },
+    });
+    return outcome;
+  };
+  const { passes, inconclusive } = await runUntilPassed({
+    // If the fix was simply reverted, the remembered seed fails at once.
+    planTurn: (turn) =>
+      watchLogLines(planFor(turn === 1 ? (file.plan.seed ?? base) : base + turn), scope.remembered),
+    attempt,
+    workers,
+    needed,
+    budget: createBudget(String(maxRunsPerPass * needed), signal),
+    onProgress,
+  });
+  const line = { key, passes, ...(ambiguousRuns > 0 && { ambiguousRuns }) };
+  const suspect = await kept;
+  if (suspect !== undefined) return { ...line, suspect };
+  if (passes >= needed) return line;
+  return signal.aborted
+    ? undefined
+    : { ...line, whyInconclusive: findCommonestReason(inconclusive) };
+}
+
+async function createPlanner(
+  { file, combination }: RegressionTest,
+  { trustValues, signal }: RegressionContext,
+): Promise<SeedPlanner> {
+  try {
+    const parts = await loadParts({
+      ...combination.planner.planFor(0),
+      workload: file.plan.workload,
+    });
+    // These are the bug's settings too, but with their secrets.
+    const set = [combination.plan.flags.set ?? []].flat().map(String);
+    const planFor = await createSeedPlanner(withSettings(file.plan.flags, set), parts, { signal });
+    assertValuesTrusted(planFor(0), parts.system, { origin: queueOrigin, trustValues, set });
+    return planFor;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw new UsageError(
+      `the plan in ${file.path} cannot run, so correct or remove it: ${error.message}`,
+    );
+  }
+}
+
+function toAttempt(digest: Digest): Attempt {
+  const { outcome, gap, doubts = [] } = digest;
+  const hasOtherDoubt = listDoubtKinds(digest).some((kind) =>
+    doubts.every(({ identity }) => identity.failure !== kind),
+  );
+  return {
+    valid: outcome === 'crashed' ? 'invalid' : outcome,
+    reason: digest.reason ?? 'a run had no verdict',
+    bugs: listDigestBugsAndDoubts(digest),
+    isComplete: digest.isCheckedInFull === true,
+    hasGap: hasOtherDoubt || (gap !== undefined && gap !== 'incomplete-run'),
+  };
+}
+
+/** A pool of clusters keeps a run only if it is asked to before `onResult` returns. */
+async function keepSuspect(
+  { combination, scope }: RegressionTest,
+  {
+    plan,
+    digest,
+    searchedRuns,
+  }: { readonly plan: Plan; readonly digest: Digest; readonly searchedRuns: number },
+  { pool, store }: RegressionContext,
+): Promise<RegressionLine['suspect']> {
+  const save = store === undefined ? undefined : { store, facts: { searchedRuns } };
+  const needsRepetition = digest.outcome === 'invalid' && digest.firstRun !== undefined;
+  const isSaved = save !== undefined && digest.gap !== 'hang';
+  const kept: Confirmation =
+    needsRepetition && pool.confirm !== undefined
+      ? await pool.confirm(plan, digest, save)
+      : { digest, saved: isSaved ? await pool.save(plan, save) : undefined };
+  const { firstRun: _, ...rest } = kept.digest;
+  return {
+    line: { combination: combination.index, seed: plan.seed, ...rest, wallMs: 0 },
+    command: formatRunCommand(plan, scope.system),
+    path: kept.saved?.path ?? null,
+  };
+}

@@ -1,0 +1,61 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { mutex } from '../../../core/concurrent/mutex.ts';
+import type { Plan } from '../../../core/run/run.ts';
+import { worldTraits } from '../../../core/cluster/world-traits.ts';
+import { chooseWorld } from '../../../plan/worlds/worlds.ts';
+import { runOnCluster } from '../cluster-pool.ts';
+import { createSimulatorPool } from '../simulator-pool.ts';
+import type { QueuedRunResult } from './batch.ts';
+import { packRun } from './packed-run.ts';
+
+/** Runs plans for any world on this machine. */
+export interface WorkerPool extends AsyncDisposable {
+  /** Returns the results in the order of the plans. */
+  run(plans: readonly Plan[]): Promise<readonly QueuedRunResult[]>;
+}
+
+/**
+ * Creates a pool that simulates on `threads` threads. Real clusters run one at a time, because they
+ * would compete for CPU.
+ */
+export function createWorkerPool(threads: number): WorkerPool {
+  const pool = createSimulatorPool(threads);
+  const exclusively = mutex();
+  return {
+    async run(plans) {
+      if (plans.some(({ world }) => !worldTraits[world].hasVirtualTime))
+        return exclusively(() => runOnClusters(plans));
+      const results: QueuedRunResult[] = [];
+      const jobs = plans.map((plan, at) => ({ at, plan }));
+      await pool.simulateAll(jobs, {
+        onResult: ({ at }, digest, wallMs) => void (results[at] = { digest, wallMs }),
+      });
+      return results;
+    },
+    [Symbol.asyncDispose]: () => pool[Symbol.asyncDispose](),
+  };
+}
+
+/**
+ * Runs plans on real clusters. The files of failing runs are returned, because those runs cannot be
+ * reproduced.
+ */
+async function runOnClusters(plans: readonly Plan[]): Promise<readonly QueuedRunResult[]> {
+  for (const world of new Set(plans.map((plan) => plan.world))) await chooseWorld(world);
+  const store = await mkdtemp(join(tmpdir(), 'dtest-worker-'));
+  try {
+    const results: QueuedRunResult[] = [];
+    for (const plan of plans) {
+      const startMs = performance.now();
+      const { digest, saved } = await runOnCluster(plan, { store, campaign: '' });
+      const result = { digest, wallMs: performance.now() - startMs };
+      if (digest.outcome !== 'invalid' || saved.path === null) results.push(result);
+      else results.push({ ...result, run: await packRun(saved.path, saved.failure) });
+    }
+    return results;
+  } finally {
+    await rm(store, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,158 @@
+import { parentPort } from 'node:worker_threads';
+import type { Json } from '../../core/json.ts';
+import type { Plan, Run } from '../../core/run/run.ts';
+import { classifyFailure } from '../../diagnosis/failure-kind.ts';
+import { messageOf } from '../../core/failure.ts';
+import { loadParts } from '../../plan/registry/parts.ts';
+import { type Digest, createDigest } from './digest.ts';
+import type { FirstRun } from '../shared/runs/second-run.ts';
+import { repeatFailure, retractFailure, simulateToDigest } from './simulate-to-digest.ts';
+import type { BugExperiment } from '../shared/experiment/save-experiment.ts';
+import { createActLog, simulateShortened } from '../shared/experiment/shortened-run.ts';
+import { maskPlan } from '../../plan/masked-settings.ts';
+import type { RunCut, ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
+import type { Execution } from '../../runner/execution.ts';
+import { type Builds, adoptBuilds } from '../../worlds/simulator/go/build.ts';
+
+/** A task for a worker thread, which handles one at a time. */
+export type Task =
+  | { readonly kind: 'simulate'; readonly plan: Plan }
+  /** Equivalent to `dtest run` with this plan: saves all files to the results directory. */
+  | ({ readonly kind: 'save'; readonly plan: Plan } & SaveOptions)
+  /** Repeats a failure. With `save`, the repetition is also the run that is saved. */
+  | {
+      readonly kind: 'confirm';
+      readonly plan: Plan;
+      readonly digest: Digest;
+      readonly save: SaveOptions | undefined;
+    }
+  /** Runs a seed whose faults stop acting early. */
+  | { readonly kind: 'shorten'; readonly plan: Plan; readonly cut: RunCut }
+  | ({ readonly kind: 'annotate'; readonly plan: Plan } & Annotation);
+
+/** What to add to the run that is saved at `path`, before its reports are written. */
+export interface Annotation {
+  readonly path: string;
+  readonly experiments: readonly BugExperiment[];
+  /** Whether the seed may run again for the stacks of its cause. */
+  readonly readsStacks: boolean;
+}
+
+export interface SaveOptions {
+  readonly store: string;
+  readonly facts: Readonly<Record<string, Json>>;
+  /** Spares the further run that the timeline of a program needs otherwise. */
+  readonly firstRun?: FirstRun | undefined;
+  /** Whether the run is no failure, so that an interrupted campaign need not wait for it. Default: false. */
+  readonly isOptional?: boolean;
+  /** Whether to leave the stacks and the reports to the task `annotate`. Default: false. */
+  readonly isDraft?: boolean;
+}
+
+/** The final digest of a failure that has been repeated. */
+export interface Confirmation {
+  readonly digest: Digest;
+  readonly saved?: SaveResult | undefined;
+}
+
+export interface SaveResult {
+  /** Null if the run could not be saved. */
+  readonly path: string | null;
+  /** The kind of failure in the rerun, if any. */
+  readonly failure: string | null;
+  readonly problems: readonly string[];
+  /** Present if the seed was simulated again, and that run has a verdict. */
+  readonly secondRun?: Digest;
+  /** Present if the run is a draft. It spares its experiments their first run. */
+  readonly whole?: ShortenedRun;
+}
+
+export type TaskResponse =
+  | { readonly kind: 'simulated'; readonly digest: Digest }
+  | ({ readonly kind: 'saved'; readonly hasDiffered?: boolean } & SaveResult)
+  | ({ readonly kind: 'confirmed' } & Confirmation)
+  | { readonly kind: 'shortened'; readonly run: ShortenedRun | undefined }
+  | { readonly kind: 'annotated'; readonly problems: readonly string[] }
+  | { readonly kind: 'unsaved'; readonly message: string };
+
+parentPort?.on('message', (task: Task & { readonly builds: Builds }) => {
+  adoptBuilds(task.builds);
+  void handleTask(task).then((response) => parentPort?.postMessage(response));
+});
+
+async function handleTask(task: Task): Promise<TaskResponse> {
+  if (task.kind === 'save') return saveRun(task.plan, task);
+  if (task.kind === 'confirm') return { kind: 'confirmed', ...(await confirmFailure(task)) };
+  if (task.kind === 'annotate') return annotateRun(task.plan, task);
+  if (task.kind === 'shorten') {
+    const shortened = await simulateShortened(task.plan, task.cut).catch(() => undefined);
+    return { kind: 'shortened', run: shortened?.run };
+  }
+  return { kind: 'simulated', digest: await simulateToDigest(task.plan) };
+}
+
+async function annotateRun(plan: Plan, annotation: Annotation): Promise<TaskResponse> {
+  const { openRun } = await import('../shared/runs/open-run.ts');
+  const { saveExperiments } = await import('../shared/experiment/save-experiment.ts');
+  try {
+    const parts = await loadParts(plan);
+    const opened = await openRun('', annotation.path);
+    // The campaign's plan is trusted, and the saved one only names its system.
+    const saved = { ...opened, test: { ...opened.test, plan: maskPlan(plan, parts.system) } };
+    const seed = annotation.readsStacks ? { plan, parts } : undefined;
+    const problems = await saveExperiments(saved, annotation.experiments, seed);
+    return { kind: 'annotated', problems };
+  } catch (error) {
+    return { kind: 'unsaved', message: messageOf(error) };
+  }
+}
+
+async function confirmFailure({
+  plan,
+  digest,
+  save,
+}: Task & { readonly kind: 'confirm' }): Promise<Confirmation> {
+  const response = save && (await saveRun(plan, { ...save, firstRun: digest.firstRun }));
+  const saved = response?.kind === 'saved' ? response : undefined;
+  if (saved?.hasDiffered === true) return { digest: await retractFailure(plan, digest) };
+  if (saved !== undefined && saved.failure === digest.kind) return { digest, saved };
+  // A save that has failed, for example on a full disk, says nothing about the seed.
+  return { digest: await repeatFailure(plan, digest), saved };
+}
+
+async function saveRun(plan: Plan, options: SaveOptions): Promise<TaskResponse> {
+  const { store, facts, firstRun, isDraft = false } = options;
+  // Loaded lazily: the report renderers take a second to load, and most threads never save a run.
+  const { RunAborted, executeRun, recordRun } = await import('../shared/runs/saved-run.ts');
+  const { createSimulatedWorld } = await import('../../worlds/simulator/world.ts');
+  const { UnrepeatedFailure, prepareRerun } = await import('../shared/runs/second-run.ts');
+  const rerun = firstRun && prepareRerun(firstRun);
+  const acts = createActLog();
+  const world = createSimulatedWorld({ trace: rerun?.recorder, admitAct: acts.admitAct });
+  const summarize = (run: Run): Digest => {
+    const { checksum } = run.facts;
+    const ended = { ...run, virtualNs: world.time.nowNs(), events: world.time.events() };
+    return { ...createDigest(ended, null), ...(typeof checksum === 'string' && { checksum }) };
+  };
+  try {
+    const parts = await loadParts(plan);
+    let execution: Execution | undefined;
+    const onExecuted = (recorded: Execution): void => void (execution = recorded);
+    const request = { plan, parts, world, store, keep: false, facts, rerun, onExecuted };
+    const { run, directory, problems } = await (isDraft ? recordRun : executeRun)(request, {});
+    const { results } = run;
+    return {
+      kind: 'saved',
+      path: directory.path,
+      failure: classifyFailure(results.verdict)?.signature ?? null,
+      problems,
+      secondRun: summarize(run),
+      ...(isDraft && execution && { whole: acts.describe(plan, { execution, results }) }),
+    };
+  } catch (error) {
+    if (!(error instanceof RunAborted)) return { kind: 'unsaved', message: messageOf(error) };
+    const aborted = { kind: 'saved', path: error.path, failure: null, problems: [] } as const;
+    if (!(error.cause instanceof UnrepeatedFailure)) return aborted;
+    return { ...aborted, hasDiffered: true, secondRun: summarize(error.cause.getRun()) };
+  }
+}

@@ -1,0 +1,53 @@
+import { join, relative } from 'node:path';
+import { exitCodeAfterFailedWrite } from '../../core/verdict/exit-codes.ts';
+import { maskData } from '../../core/secrets/mask.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
+import { renderCampaignMarkdown } from '../../reports/campaign/markdown.ts';
+import { renderCampaignPage } from '../../reports/campaign/page.ts';
+import type { Explanation } from '../../reports/explanation/explanation.ts';
+import { formatExplanation } from '../../reports/explanation/text.ts';
+import {
+  explanationFile,
+  jsonArtifact,
+  readJson,
+  tryWriteArtifacts,
+} from '../../results/run-directory.ts';
+import { addCausesOfBugs } from './bugs/examine-bugs.ts';
+
+/**
+ * Writes the summary files to the campaign's directory, and adds a problem for each file that could
+ * not be written.
+ */
+export async function writeSummary(given: CampaignSummary): Promise<CampaignSummary> {
+  const summary = maskData(await addCausesOfBugs(given));
+  const verdictErrors = await tryWriteArtifacts(summary, [jsonArtifact('summary.json', summary)]);
+  const reportErrors = await tryWriteArtifacts(summary, [
+    { path: 'summary.md', content: renderCampaignMarkdown(summary) },
+    {
+      path: 'summary.html',
+      content: await renderCampaignPage(
+        summary,
+        (path) => relative(summary.path, path),
+        await readStories(summary),
+      ),
+    },
+  ]);
+  const { exitCode, problems } = summary;
+  return {
+    ...summary,
+    exitCode: verdictErrors.length === 0 ? exitCode : exitCodeAfterFailedWrite(exitCode),
+    problems: [...problems, ...verdictErrors, ...reportErrors],
+  };
+}
+
+/** Reads the story of each bug's saved run. A run that was aborted or deleted has none. */
+async function readStories({ bugs }: CampaignSummary): Promise<Map<string, string>> {
+  const stories = new Map<string, string>();
+  for (const path of bugs.flatMap(({ example }) => example?.path ?? [])) {
+    const story = await readJson(join(path, explanationFile))
+      .then((saved) => formatExplanation(saved as Explanation))
+      .catch(() => '');
+    if (story !== '') stories.set(path, story);
+  }
+  return stories;
+}

@@ -1,0 +1,59 @@
+// What a pin needs besides its scenario: how an exploration records it, and the command that has it.
+import { relative, resolve } from 'node:path';
+import { formatArguments } from '../../plan/options/arguments.ts';
+import type { Promises } from '../../plan/promises.ts';
+import type { GivenSetting } from '../../plan/settings.ts';
+import { getCurrentProject } from '../shared/saved-data/project.ts';
+import type { Completed, Option } from '../../core/options/option.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
+import type { Exploration, ExplorationInputs } from '../../core/run/exploration.ts';
+import type { PinFormat } from '../../reports/exploration/text.ts';
+import { exploreOptions } from './options.ts';
+
+/** `file` is the file of the scenarios, if they came from one. */
+export function recordInputs(
+  options: Completed<typeof exploreOptions>,
+  settings: readonly GivenSetting[],
+  { expectedExits, logViolations }: Promises,
+  file?: string,
+): ExplorationInputs {
+  return {
+    ...(file !== undefined && { file: relative(getCurrentProject(), file) }),
+    settings: Object.fromEntries(settings),
+    ...(expectedExits && { expectedExits }),
+    ...(logViolations && { logViolations }),
+    durations: pickDurations(options),
+  };
+}
+
+/** Selects the durations that affect a single case and are not at their defaults. */
+export function pickDurations(
+  values: Readonly<Record<string, unknown>> = {},
+): ExplorationInputs['durations'] {
+  const picked: Record<string, string> = {};
+  for (const [name, option] of Object.entries<Option>(exploreOptions)) {
+    const value = values[name];
+    const affectsCase =
+      option.kind === 'text' && option.valueName === 'DURATION' && name !== 'time';
+    if (affectsCase && typeof value === 'string' && value !== option.default) picked[name] = value;
+  }
+  return picked;
+}
+
+/** Formats pins as commands for the working directory, or as options if a program called `explore`. */
+export function createPinFormat({ inputs }: Exploration, program = 'dtest'): PinFormat {
+  if (inputs !== undefined && inputs.file === undefined) return (pin) => `{ pin: '${pin}' }`;
+  const command = formatCommand(inputs, program);
+  return (pin, scenario) =>
+    `${command} --scenario ${shellQuote(scenario)} --pin ${shellQuote(pin)}`;
+}
+
+/** Formats the command of an exploration, without the flags that select its cases. */
+export function formatCommand(inputs: ExplorationInputs | undefined, program = 'dtest'): string {
+  const path =
+    inputs?.file === undefined ? 'FILE' : relative('.', resolve(getCurrentProject(), inputs.file));
+  const file = path.startsWith('-') ? `./${path}` : path;
+  const set = Object.entries(inputs?.settings ?? {}).map((setting) => setting.join('='));
+  const flags = formatArguments(exploreOptions, { ...pickDurations(inputs?.durations), set });
+  return `${program} explore ${[file, ...flags].map(shellQuote).join(' ')}`;
+}

@@ -1,0 +1,241 @@
+import { isDeepStrictEqual } from 'node:util';
+import { UsageError } from '../../core/failure.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { mask, maskSecrets } from '../../core/secrets/mask.ts';
+import { defaultOf } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
+import type { Target } from '../../diagnosis/bugs/attempts.ts';
+import { findRemembered } from '../../diagnosis/bugs/matching.ts';
+import { findScript } from '../../diagnosis/reproduction.ts';
+import { withScript } from '../../runner/api/script-plan.ts';
+import { type Repetition, listSentOperations } from '../../runner/schedule/explicit-plan.ts';
+import { systems } from '../../systems/index.ts';
+import type { BugFile } from '../shared/bugs/bug-file.ts';
+import {
+  type BugRates,
+  findOwnRate,
+  readRates,
+  selectRates,
+} from '../shared/bugs/campaign-rates.ts';
+import type { MeasuredPlan } from '../shared/bugs/measured-plan.ts';
+import { readProjectBugs } from '../shared/bugs/project-bugs.ts';
+import { addLogLines, findScope, parseBugAddress, selectBug } from '../shared/bugs/saved-bug.ts';
+import type { SeedPlanner } from '../shared/bugs/seed-plan.ts';
+import { describeMachine } from '../shared/machine-facts.ts';
+import { assertValuesTrusted, queueOrigin } from '../shared/saved-data/trust.ts';
+import { unmaskPlan, upgradePrefix } from '../../plan/masked-settings.ts';
+import { parseGeography } from '../../plan/geography.ts';
+import { getDistanceDefaults, parseSetting, resolveSettings } from '../../plan/settings.ts';
+import { type Parts, loadParts } from '../../plan/registry/parts.ts';
+import { type SavedRun, isFinished, openRun } from '../shared/runs/open-run.ts';
+import { checkUnfinishedRun } from '../shared/runs/check-unfinished.ts';
+import { admitPlan } from '../shared/saved-data/saved-paths.ts';
+import { assertWorldSupported, whyWorldUnsupported } from '../../plan/worlds/compatibility.ts';
+import { type WorldChooser, chooseWorld } from '../../plan/worlds/worlds.ts';
+import { describeOtherProcessor } from './compare-inputs.ts';
+import { type Drop, moveToSystem, moveToWorld, removeUnsupportedFaults } from './convert-plan.ts';
+import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
+import { countMainOperations, planRepetition, readRecordedRun } from './repetition.ts';
+import { applySchedule } from './schedule-file.ts';
+import { buildWithProgress, planProgram } from '../../plan/program.ts';
+import {
+  hasProcessorChanged,
+  listChangedFiles,
+} from '../../worlds/simulator/native/program-files.ts';
+
+/** The bug that a replay looks for. */
+export interface FollowedBug extends Target {
+  readonly remembered: readonly BugFile[];
+  /** How often the combination of the campaign that found it did so. Absent if there was none. */
+  readonly campaignRate?: MeasuredPlan | undefined;
+  /** The file that covers the failure of the saved run. */
+  readonly coveringFile?: BugFile | undefined;
+  /** Present if the user named the bug's file, and not a run. */
+  readonly file?: BugFile;
+}
+
+/** What is replayed: a saved run, a remembered bug or a history file. */
+export interface ReplaySource extends Repetition {
+  readonly parts: Parts;
+  /** How many operations the record has in its main phase. */
+  readonly sent: number;
+  /** The plan of the first repetition, if the saved seed determines it. */
+  readonly seeded?: Plan | undefined;
+  /** Plans the further repetitions of a remembered bug. */
+  readonly planner?: SeedPlanner;
+  /** What the saved run's campaign counted, for each of the run's bugs. */
+  readonly rates?: readonly BugRates[];
+  /** Absent unless a failure is replayed. */
+  readonly followed?: FollowedBug | undefined;
+  readonly notes: string[];
+  readonly saved?: SavedRun;
+  /** Whether flags changed the system, a setting or the faults. */
+  readonly isChanged?: boolean;
+  /** Whether flags changed more than settings, so that no other saved plan has the same changes. */
+  readonly isConverted?: boolean;
+  /** Whether the programs are other files, after an edit or on another kind of processor. */
+  readonly hasFileChanged?: boolean;
+}
+
+/** Throws `UsageError` if a plan has values that the source's origin does not vouch for. */
+export function assertPlanTrusted(plan: Plan, source: ReplaySource, options: ReplayChoices): void {
+  const origin = source.saved?.origin ?? queueOrigin;
+  assertValuesTrusted(plan, source.parts.system, { ...options, origin });
+}
+
+interface OpenOptions {
+  /** The run, if it is only a history file. */
+  readonly copy?: SavedRun | undefined;
+  readonly chooser?: WorldChooser;
+  /** Called with the progress of a build. */
+  readonly onNote?: ((line: string) => void) | undefined;
+}
+
+/** Opens a saved run, and applies `--system`, `--set` and `--world` to its plan. */
+export async function openSaved(
+  run: string,
+  options: ReplayChoices,
+  drop: Drop,
+  { chooser = chooseWorld, onNote, copy }: OpenOptions = {},
+): Promise<ReplaySource> {
+  const address = parseBugAddress(options.store, run);
+  const opened = copy ?? (await openRun(options.store, address.run));
+  rejectHistoryOptions(options);
+  const old = opened.test.plan;
+  const withoutSettings = { ...opened.test, plan: { ...old, settings: {} } };
+  const admitted = await admitPlan(withoutSettings, opened.origin, options.system);
+  const parts = await loadParts(admitted);
+  // A violation in the history must be followed like any other, or one lucky repetition would pass.
+  const saved = { ...opened, results: opened.results ?? (await checkUnfinishedRun(opened, parts)) };
+  const { system } = parts;
+  const isOtherSystem = maskSecrets(system.name) !== old.system;
+  const usual = isOtherSystem && whyWorldUnsupported(system, old.world) ? 'auto' : old.world;
+  const { world } = await chooser(options.world ?? usual, system, options);
+  assertWorldSupported(system, world.name);
+  const distance = options.rtt ?? options.regions;
+  const geography = distance === undefined ? old.geography : parseGeography(options, world.name);
+  const settings = listChosenSettings(old, system);
+  const plan = changeSettings({ ...admitted, settings, geography }, system, options, drop);
+  const changes = (options.set ?? []).filter((each) => {
+    const [name, value] = parseSetting(each);
+    const before = old.settings[name];
+    return name in plan.settings && before !== value && !before?.includes(mask);
+  });
+  if (!isDeepStrictEqual(geography, old.geography)) changes.push(`the distance ${distance}`);
+  const { nemesisFile } = options;
+  if (nemesisFile !== undefined) changes.push(`the faults of ${nemesisFile}`);
+  if (isOtherSystem) changes.unshift(system.name);
+  const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
+  await buildWithProgress(system, world.name, onNote);
+  const facts = world.name === old.world && !isOtherSystem ? { ...saved.test.facts } : {};
+  const otherProcessor = describeOtherProcessor(facts, describeMachine());
+  const edited = isOtherSystem ? [] : listEditedSystemFile(plan, system);
+  if (otherProcessor !== undefined) {
+    notes.push(otherProcessor);
+  } else if (!isOtherSystem) {
+    edited.push(
+      ...listRebuilt(plan, system, world.name),
+      ...listChangedFiles(facts, system.launch.cwd),
+    );
+    if (hasProcessorChanged(facts))
+      notes.push('this processor has other features than the one of that run');
+  }
+  const hasFileChanged = edited.length > 0 || otherProcessor !== undefined;
+  notes.push(...edited.map((what) => `${what} has changed since that run`));
+  if (!isFinished(saved) && saved.isCopy !== true) notes.push('the saved run was aborted');
+
+  const convert = async (own: Repetition): Promise<Repetition> => {
+    let moved = { ...own, plan: moveToWorld(own.plan, world.name, system, drop) };
+    if (isOtherSystem) moved = moveToSystem(moved, system);
+    else if (world.name !== old.world) moved = removeUnsupportedFaults(moved, system);
+    return nemesisFile === undefined ? moved : applySchedule(moved.plan, nemesisFile, parts);
+  };
+  const recorded = { ...(await readRecordedRun(saved)), plan };
+  const script = findScript(
+    saved.results.verdict,
+    selectBug(saved, address.bugNumber)?.cause?.violation.summary,
+  );
+  const listed = await convert(
+    script === undefined
+      ? planRepetition(recorded, saved.results.valid === 'invalid')
+      : { plan: withScript(plan, script), losses: [] },
+  );
+  const isChanged = changes.length > 0;
+  const hasSameSeed = world.name === old.world && worldTraits[world.name].isDeterministic;
+  // A changed system may need more time for listed operations than the saved plan allows.
+  const usesSeed = hasSameSeed && !(isChanged && plan.operations !== undefined);
+  const seeded = usesSeed ? (await convert({ plan, losses: [] })).plan : undefined;
+  if (listed.plan.operations?.length === 0 && !(hasSameSeed && options.times === 1)) {
+    throw new UsageError(`expected operations in ${saved.directory.path}, its history has none`);
+  }
+  const sent = countMainOperations(listSentOperations(recorded));
+  const isConverted = isOtherSystem || (nemesisFile ?? distance) !== undefined;
+  const rates = await readRates(saved, options.store);
+  const followed = await followBug(saved, address.bugNumber, system, rates);
+  const changed = { isChanged, isConverted, hasFileChanged };
+  return { ...listed, ...changed, parts, seeded, sent, notes, saved, rates, followed };
+}
+
+async function followBug(
+  saved: SavedRun,
+  bugNumber: number | undefined,
+  system: System,
+  allRates: readonly BugRates[],
+): Promise<FollowedBug | undefined> {
+  const bug = selectBug(saved, bugNumber);
+  if (bug === undefined) return undefined;
+  const rates = selectRates(allRates, bug);
+  const remembered = await readProjectBugs(findScope(saved.test.plan, system, rates));
+  const coveringFile = findRemembered(remembered, addLogLines(bug, saved, remembered));
+  const followed = { ...bug, logLine: coveringFile?.logLine };
+  return { bug: followed, remembered, campaignRate: findOwnRate(rates), coveringFile };
+}
+
+function listEditedSystemFile({ systemFile }: Plan, { file }: System): string[] {
+  return systemFile?.sha256 === file?.sha256 ? [] : [`the system file ${file?.path}`];
+}
+
+/** Names the program that dtest builds, if it differs from the one that a plan recorded. */
+function listRebuilt(plan: Plan, system: System, world: Plan['world']): string[] {
+  // Each world has its own build.
+  const isRebuilt =
+    world === plan.world && planProgram(system, world).programSha256 !== plan.programSha256;
+  return isRebuilt
+    ? ['the Go program (its source, its build flags, or the version of Go or dtest)']
+    : [];
+}
+
+function changeSettings(plan: Plan, system: System, options: ReplayChoices, drop: Drop): Plan {
+  const { set = [], system: named } = options;
+  const ofUpgrade = set.filter((each) => each.startsWith(upgradePrefix));
+  const given = set.filter((each) => !ofUpgrade.includes(each)).map(parseSetting);
+  const kept = Object.entries(plan.settings).filter(([name, value]) => {
+    const spec = system.settings.find((each) => each.name === name);
+    // A value that the saved system itself rejects is an error.
+    if (spec && (!named || value.includes(mask) || spec.parse(value) !== undefined)) return true;
+    drop(`the setting ${name}=${value}, which ${system.name} does not have`);
+    return false;
+  });
+  const merged = { ...plan, settings: Object.fromEntries([...kept, ...given]) };
+  const unmasked = unmaskPlan(merged, system, ofUpgrade);
+  const scaled = getDistanceDefaults(system, plan);
+  const settings = resolveSettings(system, Object.entries(unmasked.settings), scaled);
+  return { ...unmasked, settings };
+}
+
+/** Leaves out the defaults of a replaced system, and those that follow another setting or the distance. */
+function listChosenSettings({ settings, ...plan }: Plan, system: System): Plan['settings'] {
+  const isReplaced = plan.system !== system.name && plan.systemFile === undefined;
+  const specs = isReplaced
+    ? (systems[plan.system]?.settings ?? [])
+    : system.settings.filter(({ default: it }) => typeof it !== 'string' && it.setting in settings);
+  const scaled = getDistanceDefaults(systems[plan.system] ?? system, {
+    geography: { rttMs: 0 },
+    ...plan,
+  });
+  const isDefault = ([name, value]: [string, string]): boolean =>
+    value === scaled[name] ||
+    specs.some((spec) => spec.name === name && value === defaultOf(spec, settings));
+  return Object.fromEntries(Object.entries(settings).filter((each) => !isDefault(each)));
+}

@@ -1,0 +1,45 @@
+// This is apart from `diagnosis/`, so that checking a history does not load every system and nemesis.
+import type { NodeLog } from '../../../checkers/log-patterns.ts';
+import type { Plan, Results } from '../../../core/run/run.ts';
+import type { System } from '../../../core/system/system.ts';
+import { findExposure, findLoggedLines } from '../../../diagnosis/bugs/exposure.ts';
+import { findCauses } from '../../../diagnosis/causes.ts';
+import type { Execution } from '../../../runner/execution.ts';
+import { readLabelNs } from '../../../runner/logs/line-times.ts';
+import { getNemeses } from '../../../plan/registry/parts.ts';
+
+interface CauseContext {
+  readonly plan: Plan;
+  readonly system: System;
+  /** They are read only if the plan watches for lines. */
+  readonly logs: Iterable<NodeLog>;
+  /** Whether they come from the run's directory. Until a log is saved, its times are on the world's clock. */
+  readonly areLogsSaved: boolean;
+}
+
+/** Adds to the results of a run with a violation or a doubt what identifies its bugs. */
+export function addCauses(
+  results: Results,
+  execution: Execution,
+  { plan, system, logs, areLogsSaved }: CauseContext,
+): Results {
+  const hasDoubt = results.findings?.some(({ status }) => status === 'doubt') === true;
+  if (results.valid !== 'invalid' && !hasDoubt) return results;
+  const { history, statusSamples, machineEvents = [], facts } = execution;
+  const originNs = execution.originNs ?? Number(facts.originNs ?? 0);
+  const records = {
+    history,
+    results,
+    plan,
+    statusSamples,
+    nemeses: new Map(Object.entries(getNemeses(system))),
+    timeline: machineEvents.map((event) => ({ ...event, timeNs: event.timeNs - originNs })),
+  };
+  const causes = findCauses(records);
+  const logLines = findLoggedLines(plan.watchedLines ?? [], logs, (line) => {
+    const labelNs = readLabelNs(line);
+    return labelNs === undefined || areLogsSaved ? labelNs : labelNs - originNs;
+  });
+  const exposure = { sinceNs: findExposure(records), ...(logLines.length > 0 && { logLines }) };
+  return { ...results, ...(causes && { causes }), exposure };
+}

@@ -1,0 +1,294 @@
+// Examines the reads whose answers differed across a fault or on a replica. Such a difference is a
+// violation if it recurs on new processes, needs a write, and is absent if a pause replaces the fault.
+import { isWithin } from '../../../../checkers/api-answers.ts';
+import {
+  type CompareStep,
+  type Difference,
+  type ObservedDifference,
+  type Step,
+  type Transcript,
+  listWrites,
+} from '../../../../core/api/script.ts';
+import type { Controls } from './controls.ts';
+import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './finding.ts';
+import {
+  keepEssential,
+  keepRelated,
+  listStepsBefore,
+  removeOrphans,
+  shrinkSteps,
+  toPause,
+} from './steps.ts';
+
+export interface ReadExamination {
+  readonly findings: readonly Finding[];
+  /** The differences that neither recurred nor were explained. */
+  readonly unexplained: readonly ObservedDifference[];
+}
+
+/** Each costs a search of dozens of runs. */
+const maxFindings = 2;
+const maxSearches = 5;
+/** While shrinking, a difference need not last as long. The result is confirmed with the whole time. */
+const shrinkSettleMs = 500;
+
+/** Steps that end in the comparison of some reads. */
+interface Case {
+  readonly prefix: readonly Step[];
+  readonly last: CompareStep;
+  readonly seedOffset: number;
+}
+
+export async function examineReads(
+  transcript: Transcript,
+  controls: Controls,
+): Promise<ReadExamination> {
+  const findings: Finding[] = [];
+  const unexplained: ObservedDifference[] = [];
+  /** The differences that need no further search, wherever they appear. */
+  const settled: ObservedDifference[] = [];
+  const isOpen = (one: ObservedDifference): boolean =>
+    !settled.some((other) => isAlike(one, other));
+  let searches = 0;
+  for (const [id, seen] of Map.groupBy(transcript.differences, ({ stepId }) => stepId)) {
+    const last = transcript.steps.find((step) => step.id === id) as CompareStep;
+    const durationMs = transcript.durationsMs.get(id) ?? 0;
+    let open: readonly ObservedDifference[] = seen.filter(isOpen);
+    for (let isFirst = true; open.length > 0 && findings.length < maxFindings; isFirst = false) {
+      const cases = listCases(transcript, withReads(last, open), findings);
+      if (isFirst)
+        open = await removeExplained(open, { ...(cases[0] as Case), durationMs }, controls);
+      if (searches >= maxSearches) break;
+      const recurred =
+        (await findRecurrence(open, cases, controls)) ??
+        (await findOtherField(open, { transcript, last, findings }, controls));
+      if (recurred === undefined) break;
+      searches++;
+      const [found, wanted] = recurred;
+      const result = await confirm(found, wanted, controls);
+      if (result === 'unexplained') unexplained.push(wanted);
+      else if (typeof result === 'object') findings.push(result);
+      // Time may explain a difference in one round, and a bug may cause the same one in the next.
+      if (result !== 'timed') settled.push(wanted);
+      open = open.filter((each) => !isAlike(each, wanted));
+    }
+    unexplained.push(...open);
+  }
+  return { findings, unexplained };
+}
+
+function isAlike(one: ObservedDifference, other: ObservedDifference): boolean {
+  return (
+    one.read.operation === other.read.operation &&
+    one.field === other.field &&
+    one.across === other.across
+  );
+}
+
+interface Findings {
+  readonly transcript: Transcript;
+  readonly last: CompareStep;
+  readonly findings: readonly Finding[];
+}
+
+/** One operation may have two bugs. A value that the steps of a finding leave alone has another cause. */
+async function findOtherField(
+  open: readonly ObservedDifference[],
+  { transcript, last, findings: [finding] }: Findings,
+  controls: Controls,
+): Promise<readonly [Case, ObservedDifference] | undefined> {
+  const getName = (field = ''): string | undefined => field.split('.').at(-1);
+  const named = open.filter(
+    ({ field, before }) =>
+      !isWhole(field) && typeof before !== 'object' && getName(field) !== getName(finding?.field),
+  );
+  if (finding === undefined || named.length === 0) return undefined;
+  const known = await controls.run([...finding.steps.slice(0, -1), withReads(last, named)], {
+    settleMs: shrinkSettleMs,
+  });
+  const others = named.filter((one) => known?.differences.every((other) => !isAlike(one, other)));
+  return findRecurrence(others, listCases(transcript, last, []), controls);
+}
+
+/**
+ * Lists ways to repeat a step, the simplest first. After a finding, its last write is left out, so that only
+ * another cause recurs.
+ */
+function listCases(
+  transcript: Transcript,
+  last: CompareStep,
+  findings: readonly Finding[],
+): Case[] {
+  const isKnown = (step: Step): boolean =>
+    step.kind === 'write' && findings.some(({ operation }) => operation === step.operation);
+  // A write without an answer may take effect at any time.
+  const isSilent = ({ kind, id }: Step): boolean =>
+    kind === 'write' && transcript.exchanges.get(id)?.answers[0]?.status === 0;
+  const whole = removeOrphans(
+    listStepsBefore(transcript, last.id).filter((step) => !isKnown(step) && !isSilent(step)),
+  );
+  const essential = keepEssential(whole, transcript);
+  const calm = essential.map((step) =>
+    step.kind === 'compare' ? toPause(step, transcript) : step,
+  );
+  const toCase = (prefix: readonly Step[], seedOffset = 0): Case => ({ prefix, last, seedOffset });
+  if (findings.length > 0) return [toCase(calm)];
+  // What a power loss destroys depends on the seed, and so does what a replica receives at once.
+  const isTimed =
+    last.fault?.kind === 'power' ||
+    transcript.differences.some(({ across }) => across === 'replica');
+  const again = isTimed ? [toCase(calm, 1), toCase(calm, 2)] : [];
+  // Other writes may hide it at other moments, as a compaction does that sends a replica the whole state.
+  const related = keepRelated(calm, last.reads);
+  const focused = isTimed && listWrites(related).length > 0 ? [toCase(related)] : [];
+  return [toCase(calm), ...focused, ...again, toCase(essential), toCase(whole)];
+}
+
+function withReads(last: CompareStep, differences: readonly ObservedDifference[]): CompareStep {
+  return {
+    ...last,
+    reads: last.reads.filter((read) => differences.some((each) => each.read.id === read.id)),
+  };
+}
+
+function isSame(one: ObservedDifference, other: ObservedDifference): boolean {
+  return one.read.id === other.read.id && one.field === other.field && one.across === other.across;
+}
+
+async function findRecurrence(
+  open: readonly ObservedDifference[],
+  cases: readonly Case[],
+  controls: Controls,
+): Promise<readonly [Case, ObservedDifference] | undefined> {
+  for (const each of open.length === 0 ? [] : cases) {
+    const { differences = [] } =
+      (await controls.run([...each.prefix, withReads(each.last, open)], {
+        ...each,
+        settleMs: shrinkSettleMs,
+      })) ?? {};
+    const recurring = open.filter((one) => differences.some((other) => isSame(one, other)));
+    // A single value says more than a list that has changed, and a field more than a whole answer.
+    // An outer field is easier to read than a nested one.
+    const single = recurring
+      .filter(({ before }) => typeof before !== 'object')
+      .sort((one, other) => one.field.split('.').length - other.field.split('.').length);
+    const wanted = single.find(({ field }) => !isWhole(field)) ?? single[0] ?? recurring[0];
+    if (wanted !== undefined) return [{ ...each, last: withReads(each.last, [wanted]) }, wanted];
+  }
+  return undefined;
+}
+
+/** Pauses in place of the fault, for as long and then longer, and leaves out what changes then too. */
+async function removeExplained(
+  open: readonly ObservedDifference[],
+  { prefix, last, seedOffset, durationMs }: Case & { readonly durationMs: number },
+  controls: Controls,
+): Promise<readonly ObservedDifference[]> {
+  const hasNumber = open.some((each) => !Number.isNaN(measureChange(each)));
+  const virtualMs = hasNumber ? [5000, 65_000] : [5000];
+  const longerMs = controls.isSimulated ? virtualMs : [2000];
+  // Replicas are read at the same time, so only a random answer or a fast count can explain them.
+  const isOfFault = open.some(({ across }) => across === 'fault');
+  const pausesMs = isOfFault ? [durationMs, ...longerMs] : [shrinkSettleMs];
+  const paused = { ...withReads(last, open), fault: undefined, pausesMs };
+  const { differences = [] } = (await controls.run([...prefix, paused], { seedOffset })) ?? {};
+  return open.filter(
+    (one) => !differences.some((other) => other.read.id === one.read.id && explains(other, one)),
+  );
+}
+
+/** Time explains a number only if it moves it the same way. A lifetime that a restart renews goes the other way. */
+function explains(ofPause: ObservedDifference, seen: ObservedDifference): boolean {
+  const [moved, change] = [measureChange(ofPause), measureChange(seen)];
+  if (ofPause.field === seen.field && !Number.isNaN(moved + change))
+    return moved * change > 0 && Math.abs(change) <= 2 * Math.abs(moved);
+  // The longest pause only shows slow counts. Too much else expires in it.
+  const isShort = typeof ofPause.across === 'object' && ofPause.across.pause < 2;
+  return isShort && (isWithin(seen.field, ofPause.field) || isWithin(ofPause.field, seen.field));
+}
+
+function measureChange({ field, before, after }: Difference): number {
+  const toNumber = (value: unknown): number =>
+    typeof value === 'number' || (typeof value === 'string' && value !== '') ? Number(value) : NaN;
+  return field.startsWith('(') ? NaN : toNumber(after) - toNumber(before);
+}
+
+/**
+ * Shrinks a case that has recurred, and checks the result. Shrinking may turn it into noise, so the case itself
+ * is the fallback. Resolves with `process` if it needs no write, and with `timed` if a pause has the same effect.
+ */
+async function confirm(
+  found: Case,
+  wanted: ObservedDifference,
+  controls: Controls,
+): Promise<Finding | 'process' | 'timed' | 'unexplained'> {
+  const shrunk = await shrinkCase(found, wanted, controls);
+  if (listWrites(shrunk.prefix).length === 0) return 'process';
+  let result: 'timed' | 'unexplained' = 'unexplained';
+  for (const each of [shrunk, found]) {
+    const transcript = await controls.run([...each.prefix, each.last], each);
+    const seen = transcript?.differences.find((other) => isSame(wanted, other));
+    if (transcript === undefined || seen === undefined) continue;
+    const durationMs = transcript.durationsMs.get(each.last.id) ?? 0;
+    controls.problem = undefined;
+    const left = await removeExplained([seen], { ...each, durationMs }, controls);
+    if (left.length === 0) result = 'timed';
+    else if (!controls.hasProblem()) return describe(transcript, seen);
+  }
+  return result;
+}
+
+async function shrinkCase(
+  found: Case,
+  wanted: ObservedDifference,
+  controls: Controls,
+): Promise<Case> {
+  const { seedOffset } = found;
+  const shows = async (steps: readonly Step[]): Promise<boolean> => {
+    const transcript = await controls.run(steps, { seedOffset, settleMs: shrinkSettleMs });
+    return transcript?.differences.some((other) => isSame(wanted, other)) === true;
+  };
+  const withoutFault = { ...found.last, fault: undefined };
+  const isSpare =
+    wanted.across === 'replica' &&
+    found.last.fault !== undefined &&
+    (await shows([...found.prefix, withoutFault]));
+  const last = isSpare ? withoutFault : found.last;
+  // Without a last pause, the fault would meet work that is still going on.
+  const quiet: Step = {
+    kind: 'pause',
+    id: 0,
+    durationMs: controls.isSimulated && wanted.across === 'fault' ? 1200 : 300,
+  };
+  const prefix = await shrinkSteps(found.prefix, {
+    needed: last.reads,
+    isEnough: (steps) => shows([...steps, quiet, last]),
+    maxTests: controls.isSimulated ? 100 : 12,
+  });
+  return { prefix: [...prefix, quiet], last, seedOffset };
+}
+
+function describe(transcript: Transcript, seen: ObservedDifference): Finding {
+  const { steps } = transcript;
+  const {
+    read,
+    field,
+    across,
+    nodes: [writer, other],
+  } = seen;
+  const narrator = new Narrator(transcript, [read]);
+  const request = narrator.formatRequest(read);
+  const isReplica = across === 'replica';
+  const change = narrator.formatDifference(
+    seen,
+    isReplica ? `is % on ${writer}, but % on ${other}` : 'was %, and became %',
+  );
+  return {
+    summary: `${isReplica ? 'replicas differ in' : `${nameFault(steps)} changed`} the answer of ${request}: ${change}`,
+    operation: listWrites(steps).at(-1)?.operation ?? '',
+    field,
+    steps,
+    requests: [...narrator.listSteps(), request],
+    declaration: declareIntended(read.operation, field),
+  };
+}

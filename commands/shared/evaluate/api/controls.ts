@@ -1,0 +1,103 @@
+// Repeats steps of a run on new processes. The verdict of the workload `api` rests on these control runs.
+import { randomBytes } from 'node:crypto';
+import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Masks } from '../../../../checkers/api-answers.ts';
+import type { ApiScript, Step, Transcript } from '../../../../core/api/script.ts';
+import { worldTraits } from '../../../../core/cluster/world-traits.ts';
+import { isRootUser } from '../../../../core/host/platform.ts';
+import { messageOf } from '../../../../core/message-of.ts';
+import type { Plan } from '../../../../core/run/run.ts';
+import { withScript } from '../../../../runner/api/script-plan.ts';
+import { executeTest } from '../../../../runner/execute.ts';
+import type { Execution } from '../../../../runner/execution.ts';
+import { noSink } from '../../../../runner/recorder.ts';
+import { createTest } from '../../../../plan/create-test.ts';
+import type { Parts } from '../../../../plan/registry/parts.ts';
+import { renewParts } from '../../../../plan/registry/renew-parts.ts';
+import { loadWorld } from '../../../../plan/worlds/worlds.ts';
+
+export interface ControlOptions extends Pick<ApiScript, 'settleMs'> {
+  /** Is added to the run's seed. In the simulator, equal seeds and steps give equal answers. Default: 0. */
+  readonly seedOffset?: number;
+}
+
+export class Controls {
+  readonly isSimulated: boolean;
+  /** What the run and the user have excluded from every comparison. */
+  readonly masks: Masks;
+  /** Why the latest control that could not finish did not. */
+  problem: string | undefined;
+  readonly #plan: Plan;
+  readonly #parts: Parts;
+  readonly #learned: Pick<ApiScript, 'survey' | 'probes'>;
+  readonly #signal: AbortSignal | undefined;
+
+  constructor(plan: Plan, parts: Parts, { survey, probes }: Transcript, signal?: AbortSignal) {
+    this.isSimulated = worldTraits[plan.world].isDeterministic;
+    this.masks = {
+      processes: [survey.restart, survey.replica],
+      ignored: parts.system.driver.api?.ignored ?? [],
+    };
+    this.#plan = plan;
+    this.#parts = parts;
+    this.#learned = { survey, probes };
+    this.#signal = signal;
+  }
+
+  hasProblem(): boolean {
+    return this.problem !== undefined;
+  }
+
+  wasStopped(): boolean {
+    return this.#signal?.aborted === true;
+  }
+
+  toScript(steps: readonly Step[]): ApiScript {
+    return { ...this.#learned, steps };
+  }
+
+  /** Resolves with undefined unless all steps were performed. */
+  async run(steps: readonly Step[], options: ControlOptions = {}): Promise<Transcript | undefined> {
+    const { seedOffset = 0, settleMs } = options;
+    const seeded = { ...this.#plan, seed: this.#plan.seed + seedOffset };
+    // A survey finds its own probes, so that the run begins exactly as the first one did.
+    const script =
+      steps[0]?.kind === 'survey' && steps[0].reads.length > 0 ? { steps } : this.toScript(steps);
+    const plan = withScript(seeded, { ...script, settleMs });
+    try {
+      this.#signal?.throwIfAborted();
+      const { api, cutShort } = await executeUnsaved(plan, this.#parts, this.#signal);
+      const problem = api?.transcript.problem ?? cutShort;
+      if (problem === null) return api?.transcript;
+      this.problem = problem;
+    } catch (error) {
+      this.problem = messageOf(error).split('\n')[0];
+    }
+    return undefined;
+  }
+}
+
+/** Executes a plan in a new world of its kind, and keeps nothing of it. */
+export async function executeUnsaved(
+  plan: Plan,
+  parts: Parts,
+  signal: AbortSignal | undefined,
+): Promise<Execution> {
+  const world = await loadWorld(plan.world);
+  const request = { plan, parts: await renewParts(plan, parts), world, keep: false };
+  if (world.time !== undefined) {
+    const test = createTest(request, { runId: 'simulated', workDir: '' });
+    return world.time.run(() => executeTest(test, noSink, { signal }));
+  }
+  const workDir = await mkdtemp(join(tmpdir(), 'dtest-api-'));
+  try {
+    // Root may start a node as another user, who must be able to reach its directory.
+    if (isRootUser()) await chmod(workDir, 0o711);
+    const test = createTest(request, { runId: `api-${randomBytes(4).toString('hex')}`, workDir });
+    return await executeTest(test, noSink, { signal });
+  } finally {
+    await rm(workDir, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,127 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { createSuiteDirectory } from '../../../../core/testing/temporary-directory.ts';
+import { campaign, defineSystem, run, trySystem } from '../../../../index.ts';
+import { findNamespaceSupport } from '../../../../worlds/local/network-mode.ts';
+import { whyMachineUnsupported } from '../../../../worlds/simulator/native/support.ts';
+import { defineTickets } from './testing/tickets.system.ts';
+
+const store = createSuiteDirectory();
+const directory = join(import.meta.dirname, 'testing');
+const description = join(directory, 'tickets.yaml');
+
+function simulate(system: ReturnType<typeof defineTickets>, nemesis: string, seed = 1) {
+  return run({ system, store, world: 'sim', nemesis, seed, time: '16s', date: '2027-01-15' });
+}
+
+/** Resolves with the first of a few runs that fails. */
+async function findFailure(bug: string, nemesis: string) {
+  for (let seed = 1; ; seed++) {
+    const result = await simulate(defineTickets([bug]), nemesis, seed);
+    if (result.valid === 'invalid' || seed === 8) return result;
+  }
+}
+
+describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simulator', () => {
+  it.for(['default', 'ambush:power'])('passes a correct service with noise: %s', async (faults) => {
+    const { run: saved } = await simulate(defineTickets(['none']), faults);
+    expect(saved.results).toMatchObject({ valid: 'valid' });
+  });
+
+  it('shrinks what a restart changes to one write, and says how to allow it', async () => {
+    const { run: saved } = await findFailure('flag', 'kill:all');
+    expect(saved.results.reason).toContain('urgent was true, and became false');
+    const { requests = [], declaration = '' } = saved.results.causes?.[0]?.reproduction ?? {};
+    expect(requests).toEqual([
+      expect.stringMatching(/^POST \/tickets .*"urgent":true/),
+      '(n1 killed)',
+      expect.stringMatching(/^GET \/tickets/),
+    ]);
+    expect(declaration).toMatch(/^ignore: \['GET \/tickets\S* urgent'\]$/);
+    const system = defineTickets(['flag'], { ignore: ['urgent'] });
+    expect((await simulate(system, 'kill:all', saved.plan.seed)).valid).toBe('valid');
+  });
+
+  it('finds state that no read shows, with a twin', async () => {
+    const { run: saved } = await findFailure('counter', 'kill:all');
+    expect(saved.results.reason).toMatch(/later answer of POST \/tickets .*: number is/);
+  });
+
+  it('finds a request that a crash tears', async () => {
+    const { run: saved } = await findFailure('torn', 'ambush:kill');
+    expect(saved.results.reason).toMatch(/^a crash within POST \/tickets .* left neither/);
+  });
+
+  it('is unknown if chance keeps the twin from being compared', async () => {
+    const { run: saved } = await simulate(defineTickets(['moody']), 'kill:all');
+    expect(saved.results.valid).toBe('unknown');
+    expect(saved.results.reason).toMatch(
+      /not tried: comparing later answers .*\(POST \/tickets had/,
+    );
+  });
+
+  it('is unknown if no write is sent', async () => {
+    const system = defineTickets(['flag'], { without: ['POST *'] });
+    expect((await simulate(system, 'kill:all')).valid).toBe('unknown');
+  });
+});
+
+describe.skipIf(findNamespaceSupport().tools === undefined)(
+  'the workload api on real nodes',
+  () => {
+    it('lets no node reach a listener of this machine', async () => {
+      let connections = 0;
+      const listener = createServer((socket) => {
+        connections++;
+        socket.destroy();
+      });
+      onTestFinished(() => void listener.close());
+      await once(listener.listen(0, '127.0.0.1'), 'listening');
+      const system = defineTickets(['none', String((listener.address() as AddressInfo).port)]);
+      const { findings } = await trySystem({ system, world: 'local' });
+      expect(findings.at(-1)).toMatchObject({ workload: 'api', result: 'good' });
+      expect(connections).toBe(0);
+    });
+
+    it('gives up a run at the time limit of its campaign', async () => {
+      const system = join(directory, 'tickets.system.ts');
+      const limits = { time: '60m', timeLimit: '1s' };
+      const summary = await campaign({ systems: system, world: 'local', store, ...limits });
+      expect(summary).toMatchObject({ valid: 'unknown', done: 0, reachedTimeLimit: true });
+    });
+
+    it('finds what a restart changes', async () => {
+      const options = { world: 'local', nemesis: 'kill:all', time: '8s', settle: '200ms' } as const;
+      const { run: saved } = await run({
+        system: defineTickets(['flag']),
+        store,
+        seed: 1,
+        ...options,
+      });
+      expect(saved.results.reason).toContain('urgent was true, and became false');
+    });
+  },
+);
+
+it('refuses an existing cluster', async () => {
+  const system = defineSystem({ name: 'live', api: description, addresses: ['127.0.0.1:1'] });
+  await expect(run({ system, store })).rejects.toThrow('expected a cluster that dtest starts');
+});
+
+it.for([
+  [{}, 'auto', 'add a `command` that starts the program on this machine'],
+  [{}, 'sim', 'add a `command` that starts the program on this machine'],
+  [{ command: 'tickets' }, 'docker', 'containers have one; use --world'],
+] as const)('names a next step for an image with %j in --world %s', async ([more, world, step]) => {
+  const system = defineSystem({
+    name: 'boxed',
+    api: description,
+    image: 'tickets',
+    port: 80,
+    ...more,
+  });
+  await expect(run({ system, store, world })).rejects.toThrow(step);
+  await expect(trySystem({ system, world })).rejects.toThrow(step);
+});

@@ -1,0 +1,169 @@
+// Decides a run of the workload `api`. The run itself only suspects: whatever looks wrong is repeated on new
+// processes, told from noise, and shrunk.
+import { apiWorkloadName } from '../../../../core/api/description.ts';
+import type { Transcript } from '../../../../core/api/script.ts';
+import type { JsonObject } from '../../../../core/json.ts';
+import type { Plan, Results } from '../../../../core/run/run.ts';
+import type { RecordEntry } from '../../../../core/verdict/obligations.ts';
+import type { Verdict } from '../../../../core/verdict/verdict.ts';
+import { count, plural } from '../../../../reports/format.ts';
+import type { Execution } from '../../../../runner/execution.ts';
+import type { Parts } from '../../../../plan/registry/parts.ts';
+import { examineReads } from './changed-reads.ts';
+import { Controls } from './controls.ts';
+import {
+  countWrites,
+  hasReachedEnd,
+  hasSeenWrite,
+  listComparisonEntries,
+  listOperationEntries,
+} from './coverage.ts';
+import { type Finding, declareIntended, nameRule } from './finding.ts';
+import { examineCrash } from './torn-request.ts';
+import { examineTwin, hasLaterRequest } from './twin.ts';
+
+export interface ApiExamination {
+  readonly verdict: Verdict;
+  readonly record: readonly RecordEntry[];
+}
+
+const checker = apiWorkloadName;
+
+/** A simulated failure is run again to confirm and to save it, which need not repeat its controls. */
+const latestFailures = new Map<string, ApiExamination>();
+const maxKeptFailures = 8;
+
+/** Resolves with undefined unless the execution has performed steps of the workload `api`. */
+export async function examineApi(
+  plan: Plan,
+  { api, cutShort, facts: { checksum } }: Execution,
+  { parts, signal }: { readonly parts: Parts; readonly signal?: AbortSignal | undefined },
+): Promise<ApiExamination | undefined> {
+  if (api === undefined) return undefined;
+  const key = JSON.stringify([plan, checksum]);
+  const known = latestFailures.get(key);
+  if (known !== undefined) return known;
+  const { transcript, description } = api;
+  const controls = new Controls(plan, parts, transcript, signal);
+  const isGenerated = description !== undefined;
+  const { verdict, record } =
+    cutShort === null
+      ? await examine(transcript, controls, isGenerated)
+      : { verdict: summarizeUnfinished(transcript, cutShort), record: [] };
+  const operations = description === undefined ? [] : listOperationEntries(description, transcript);
+  const examination = { verdict, record: [...operations, ...record] };
+  if (verdict.valid === 'invalid' && checksum !== undefined && signal?.aborted !== true) {
+    if (latestFailures.size >= maxKeptFailures) latestFailures.clear();
+    latestFailures.set(key, examination);
+  }
+  return examination;
+}
+
+async function examine(
+  transcript: Transcript,
+  controls: Controls,
+  isGenerated: boolean,
+): Promise<ApiExamination> {
+  const { steps, problem } = transcript;
+  const { findings, unexplained } = await examineReads(transcript, controls);
+  if (findings.length > 0) return { verdict: createViolation(findings, controls), record: [] };
+
+  const crash = steps.find((step) => step.kind === 'crash');
+  const ofCrash = crash && (await examineCrash(transcript, crash, controls));
+  if (typeof ofCrash === 'object')
+    return { verdict: createViolation([ofCrash], controls), record: [] };
+  // A crash may or may not have applied its request, so no twin can be built for that run.
+  const hasTwin = hasLaterRequest(transcript) && crash === undefined && problem === undefined;
+  const ofTwin = hasTwin ? await examineTwin(transcript, controls) : undefined;
+  if (ofTwin?.kind === 'finding')
+    return { verdict: createViolation([ofTwin.finding], controls), record: [] };
+
+  const record = listComparisonEntries(transcript, { twin: ofTwin, crash: ofCrash }, isGenerated);
+  const why = controls.problem === undefined ? '' : `; a control run failed: ${controls.problem}`;
+  const [seen] = [
+    ...unexplained.map(({ read: { operation }, field }) => ({ operation, field })),
+    ...(ofTwin?.kind === 'unexplained' ? [ofTwin] : []),
+  ];
+  if (seen !== undefined) {
+    const ending = controls.wasStopped()
+      ? 'the run was stopped before that was confirmed'
+      : `not again on new processes${why}`;
+    return { verdict: createDoubt(seen, ending), record };
+  }
+  if (ofCrash === 'incomparable' || (ofTwin?.kind === 'incomparable' && controls.hasProblem())) {
+    const subject = crash === undefined ? 'the answers after a fault' : 'the state after a crash';
+    const summary = `${subject} could not be compared${why}`;
+    return { verdict: { checker, valid: 'unknown', summary }, record };
+  }
+  return { verdict: summarizePass(transcript, isGenerated), record };
+}
+
+/** A run that has ended early gets no control runs, which would delay its end by minutes. */
+function summarizeUnfinished({ differences: [seen] }: Transcript, cutShort: string): Verdict {
+  if (seen === undefined) return { checker, valid: 'unknown', summary: `the run ${cutShort}` };
+  const { read, field } = seen;
+  return createDoubt(
+    { operation: read.operation, field },
+    'the run was stopped before that was confirmed',
+  );
+}
+
+function createDoubt(
+  { operation, field }: Readonly<Record<'operation' | 'field', string>>,
+  ending: string,
+): Verdict {
+  const place = field === '' ? '' : ` in ${field}`;
+  return {
+    checker,
+    valid: 'unknown',
+    summary: `the answer of ${operation} differed${place}, but ${ending}; if that is intended, add to \`api\`: ${declareIntended(operation, field)}`,
+    details: { isUnconfirmed: true },
+  };
+}
+
+/** Whether a run of the workload has seen nothing suspicious, so that nothing is lost if it is discarded. */
+export function hasSeenNothing({ verdict, findings = [] }: Results): boolean {
+  return (
+    verdict.parts?.every(({ details }) => details?.isUnconfirmed !== true) === true &&
+    findings.every(({ kind, status }) => kind === 'incomplete-check' || status === 'excused')
+  );
+}
+
+function summarizePass(transcript: Transcript, isGenerated: boolean): Verdict {
+  const { sent, accepted } = countWrites(transcript);
+  const { compared, problem } = transcript;
+  const details = { writes: sent, acceptedWrites: accepted, comparedReads: compared.size };
+  const lack = (summary: string): Verdict => ({
+    checker,
+    valid: 'unknown',
+    summary: problem ?? summary,
+    details: { ...details, reservations: [summary] },
+  });
+  if (accepted === 0)
+    return lack(`none of ${plural(sent, 'write')} was accepted; dtest try shows why`);
+  if (!isGenerated && !hasReachedEnd(transcript))
+    return lack('the last of the saved requests could not be sent or compared');
+  if (isGenerated && compared.size === 0)
+    return lack('no read was compared across a fault or on a replica');
+  if (isGenerated && !hasSeenWrite(transcript))
+    return lack('no accepted write changed a compared read; list reads by POST in `api.reads`');
+  const summary = `${plural(compared.size, 'read')} kept their answers; ${count(accepted)} of ${plural(sent, 'write')} were accepted`;
+  return { checker, valid: 'valid', summary, details };
+}
+
+function createViolation(findings: readonly Finding[], controls: Controls): Verdict {
+  const parts = findings.map((finding): Verdict => {
+    const { summary, steps, requests, declaration } = finding;
+    const script = JSON.parse(JSON.stringify(controls.toScript(steps))) as JsonObject;
+    const rule = nameRule(finding);
+    const witness = { anomaly: 'changed answer' };
+    return {
+      checker,
+      valid: 'invalid',
+      summary,
+      details: { rule, witness, requests, declaration, script },
+    };
+  });
+  const [first] = parts as [Verdict];
+  return parts.length === 1 ? first : { checker, valid: 'invalid', summary: first.summary, parts };
+}

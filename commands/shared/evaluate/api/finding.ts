@@ -1,0 +1,127 @@
+// The words of a confirmed difference.
+import { type ApiAnswer, isAccepted } from '../../../../core/api/description.ts';
+import {
+  type Difference,
+  type ScriptedFault,
+  type ScriptedRequest,
+  type Step,
+  type Transcript,
+  followReference,
+  getFault,
+  listReferences,
+  listWrites,
+  statusField,
+} from '../../../../core/api/script.ts';
+import type { Json } from '../../../../core/json.ts';
+import { maskExternalText } from '../../../../core/secrets/mask.ts';
+import { shorten } from '../../../../core/visible-text.ts';
+
+export interface Finding {
+  /** One sentence without a full stop. */
+  readonly summary: string;
+  /** The last write that it needs. */
+  readonly operation: string;
+  /** The field that differs. Absent if there is no single one. */
+  readonly field?: string;
+  readonly steps: readonly Step[];
+  /** One line for each step. */
+  readonly requests: readonly string[];
+  /** The line of `api` that declares it intended. */
+  readonly declaration: string;
+}
+
+/** A shorter pause only lets the nodes finish their work. */
+const minShownPauseMs = 2000;
+const maxLineLength = 200;
+/** A shorter identifier is readable as it is. */
+const minNamedLength = 9;
+
+/** Describes the control run that has shown a difference with the fewest steps. */
+export class Narrator {
+  readonly #transcript: Transcript;
+  /** The names of generated identifiers. */
+  readonly #names = new Map<string, { readonly name: string; readonly id: number }>();
+
+  /** `shown` has the requests that are mentioned besides the writes. */
+  constructor(transcript: Transcript, shown: readonly ScriptedRequest[]) {
+    this.#transcript = transcript;
+    const references = [...listWrites(transcript.steps), ...shown].flatMap(({ args }) =>
+      listReferences(args),
+    );
+    for (const reference of references) {
+      const value = String(followReference(reference, transcript.exchanges));
+      if (value.length < minNamedLength || this.#names.has(value)) continue;
+      this.#names.set(value, { name: `<id${this.#names.size + 1}>`, id: reference.$from[0] });
+    }
+  }
+
+  formatRequest({ id, operation }: ScriptedRequest): string {
+    return this.#abbreviate(this.#transcript.exchanges.get(id)?.text ?? operation, maxLineLength);
+  }
+
+  /** Returns a clause such as `archived was true, and became false`, for the template `was %, and became %`. */
+  formatDifference({ field, before, after }: Difference, template: string): string {
+    const values = [before, after].map((value) => this.#formatValue(value, before, after));
+    const subject = { [statusField]: 'the status', '': 'the body' }[field] ?? field;
+    return `${shorten(subject, 80)} ${template.replaceAll('%', () => values.shift() ?? '')}`;
+  }
+
+  listSteps(): string[] {
+    const { steps, faults, exchanges } = this.#transcript;
+    const lines = steps.flatMap((step) => {
+      if (step.kind === 'write') return this.#formatWrite(step, exchanges.get(step.id)?.answers[0]);
+      if (step.kind === 'pause')
+        return step.durationMs < minShownPauseMs
+          ? []
+          : `(${Math.round(step.durationMs / 1000)} s pass)`;
+      const fault = faults.has(step.id) ? [`(${faults.get(step.id) ?? ''})`] : [];
+      return step.kind === 'crash' ? [this.formatRequest(step.write), ...fault] : fault;
+    });
+    return lines;
+  }
+
+  #formatWrite(write: ScriptedRequest, answer: ApiAnswer | undefined): string {
+    const created = [...this.#names.values()].filter(({ id }) => id === write.id);
+    const result = isAccepted(answer) ? created.map(({ name }) => name).join(', ') : 'refused';
+    return `${this.formatRequest(write)}${result === '' ? '' : ` → ${result}`}`;
+  }
+
+  /** Two long lists differ in their items, which may lie beyond what is shown. */
+  #formatValue(value: Json | undefined, ...both: readonly (Json | undefined)[]): string {
+    const isLong = both.some((each) => JSON.stringify(each ?? null).length > 80);
+    if (Array.isArray(value) && isLong)
+      return value.length === 1 ? '1 item' : `${value.length} items`;
+    return value === undefined ? 'empty' : this.#abbreviate(JSON.stringify(value), 80);
+  }
+
+  #abbreviate(text: string, maxLength: number): string {
+    let named = text;
+    for (const [value, { name }] of this.#names)
+      named = named.replaceAll(value, name).replaceAll(encodeURIComponent(value), name);
+    return shorten(maskExternalText(named), maxLength);
+  }
+}
+
+/** Names the last fault of some steps. */
+export function nameFault(steps: readonly Step[]): string {
+  const { kind }: Partial<ScriptedFault> =
+    steps.flatMap((step) => getFault(step) ?? []).at(-1) ?? {};
+  if (kind === 'power') return 'a power loss';
+  return kind === 'kill' || kind === 'stop' || kind === 'restart'
+    ? 'a restart'
+    : `the fault ${kind ?? ''}`;
+}
+
+/** The same mistake shows in many reads and after many faults, so neither is a part of its name. */
+export function nameRule({ operation, field = '' }: Finding): string {
+  const place = isWhole(field) ? '' : ` in ${field.split('.').at(-1) ?? ''}`;
+  return `answers differ${place} after ${operation}`;
+}
+
+export function isWhole(field: string): boolean {
+  return field === '' || field === statusField;
+}
+
+export function declareIntended(operation: string, field = ''): string {
+  return isWhole(field) ? `without: ['${operation}']` : `ignore: ['${operation} ${field}']`;
+}

@@ -1,0 +1,111 @@
+// Simplifies and shrinks the steps that lead to a difference.
+import { isAccepted } from '../../../../core/api/description.ts';
+import {
+  type PauseStep,
+  type ScriptedRequest,
+  type Step,
+  type Transcript,
+  listReferences,
+  listWrites,
+} from '../../../../core/api/script.ts';
+import { ddmin } from '../../../../runner/shrink/ddmin.ts';
+
+/** The steps before one of them. */
+export function listStepsBefore({ steps }: Transcript, id: number): readonly Step[] {
+  return steps.slice(
+    0,
+    steps.findIndex((step) => step.id === id),
+  );
+}
+
+/** Leaves out what should not matter: the survey, the reads, and the writes that were not accepted. */
+export function keepEssential(steps: readonly Step[], transcript: Transcript): Step[] {
+  return steps.flatMap((step): Step | [] => {
+    if (step.kind === 'survey') return [];
+    if (step.kind === 'write')
+      return isAccepted(transcript.exchanges.get(step.id)?.answers[0]) ? step : [];
+    if (step.kind === 'pause') return step;
+    return step.fault === undefined ? toPause(step, transcript) : { ...step, reads: [] };
+  });
+}
+
+/** Returns a pause that lasts as long as a step did. */
+export function toPause({ id }: Step, { durationsMs }: Transcript, factor = 1): PauseStep {
+  return { kind: 'pause', id, durationMs: Math.ceil(factor * (durationsMs.get(id) ?? 0)) };
+}
+
+export interface StepSearch {
+  /** The requests that follow the steps, whose references must remain. */
+  readonly needed: readonly ScriptedRequest[];
+  /** Resolves with whether these steps still lead to the difference. */
+  readonly isEnough: (steps: readonly Step[]) => Promise<boolean>;
+  readonly maxTests: number;
+}
+
+/** Removes whole operations first, because a difference seldom needs more than a few. */
+export async function shrinkSteps(
+  all: readonly Step[],
+  { needed, isEnough, maxTests }: StepSearch,
+): Promise<readonly Step[]> {
+  let best = all;
+  const rejected = new Set<string>();
+  let tests = 0;
+  const attempt = async (keeps: (step: Step) => boolean): Promise<boolean> => {
+    const steps = keepWithSources(best, keeps, needed);
+    const key = steps.map(({ id }) => id).join();
+    if (steps.length === best.length) return true;
+    if (rejected.has(key)) return false;
+    if (tests++ < maxTests && (await isEnough(steps))) {
+      best = steps;
+      return true;
+    }
+    rejected.add(key);
+    return false;
+  };
+  const getKind = (step: Step): string => (step.kind === 'write' ? step.operation : step.kind);
+  await ddmin([...new Set(best.map(getKind))], (kinds) =>
+    attempt((step) => kinds.includes(getKind(step))),
+  );
+  await ddmin(best, (steps) => attempt((step) => steps.includes(step)));
+  return best;
+}
+
+/** Keeps the writes that name the same objects as some reads, by the identifiers that the service gave them. */
+export function keepRelated(steps: readonly Step[], reads: readonly ScriptedRequest[]): Step[] {
+  const objects = new Set(reads.flatMap(listSources));
+  const isRelated = (step: Step): boolean =>
+    step.kind === 'write' && listSources(step).some((id) => objects.has(id));
+  for (const step of steps) if (isRelated(step)) objects.add(step.id);
+  return keepWithSources(steps, (step) => isRelated(step) || step === steps.at(-1), reads);
+}
+
+function listSources({ args }: ScriptedRequest): number[] {
+  return listReferences(args).map(({ $from: [id] }) => id);
+}
+
+/** Keeps some steps, and the writes to whose answers they or the needed requests refer. */
+function keepWithSources(
+  steps: readonly Step[],
+  keeps: (step: Step) => boolean,
+  needed: readonly ScriptedRequest[],
+): Step[] {
+  const sources = new Set(needed.flatMap(listSources));
+  const kept: Step[] = [];
+  for (const step of steps.toReversed()) {
+    if (!keeps(step) && !sources.has(step.id)) continue;
+    kept.push(step);
+    for (const id of listWrites([step]).flatMap(listSources)) sources.add(id);
+  }
+  return kept.reverse();
+}
+
+/** Removes the writes that refer to a missing one. */
+export function removeOrphans(steps: readonly Step[]): Step[] {
+  const kept: Step[] = [];
+  for (const step of steps) if (step.kind !== 'write' || hasSources(step, kept)) kept.push(step);
+  return kept;
+}
+
+function hasSources(request: ScriptedRequest, steps: readonly Step[]): boolean {
+  return listSources(request).every((id) => steps.some((step) => step.id === id));
+}

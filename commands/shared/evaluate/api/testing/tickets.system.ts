@@ -1,0 +1,16 @@
+import { join } from 'node:path';
+import { type ApiDefinition, defineSystem } from '../../../../../index.ts';
+
+const directory = import.meta.dirname;
+
+export function defineTickets(args: readonly string[], api: Partial<ApiDefinition> = {}) {
+  const program = ['/usr/bin/python3', '-S', join(directory, 'tickets.py')];
+  return defineSystem({
+    name: 'tickets',
+    nodes: 1,
+    api: { description: join(directory, 'tickets.yaml'), ...api },
+    command: ({ address, dataDir }) => [...program, address, dataDir, ...args],
+  });
+}
+
+export default defineTickets(['none']);

@@ -1,0 +1,252 @@
+// Compares what a service answers after its faults with what it answers in a twin: the same steps, with a
+// pause for each fault. That shows state which no read returns, such as the counter behind the next number.
+//
+// Twins have other seeds and other pauses, and one is restarted while it is empty. What differs between them
+// is generated, or depends on time or on a position in a log.
+import { type Masks, learnNoise, listDifferences } from '../../../../checkers/api-answers.ts';
+import { parseTime } from '../../../../checkers/noise.ts';
+import { type ApiAnswer, isUnavailable } from '../../../../core/api/description.ts';
+import {
+  type Difference,
+  type ScriptedRequest,
+  type Step,
+  type Transcript,
+  listWrites,
+} from '../../../../core/api/script.ts';
+import type { Controls } from './controls.ts';
+import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './finding.ts';
+import { keepEssential, listStepsBefore, shrinkSteps, toPause } from './steps.ts';
+
+/** By how much each twin stretches its pauses. All must agree, so more of them rule out more chance. */
+const pauseFactors = [1, 1.5, 0.5, 1, 2];
+const agedTwin = 1;
+/** The twins that a difference must survive before it is shrunk. */
+const screeningTwins = 3;
+/** The runs with faults that must agree in the end. */
+const faultyRuns = 4;
+/** Each costs a search of dozens of runs. */
+const maxSearches = 3;
+
+interface Divergence extends Difference {
+  readonly request: ScriptedRequest;
+  readonly step: Step;
+}
+
+export type TwinExamination =
+  | { readonly kind: 'same' }
+  /** `write` is the operation that has ruled the comparison out, unless a twin has failed. */
+  | { readonly kind: 'incomparable'; readonly write: string | undefined }
+  | { readonly kind: 'finding'; readonly finding: Finding }
+  /** All twins agree on another answer, but the run's own has not recurred. */
+  | { readonly kind: 'unexplained'; readonly operation: string; readonly field: string };
+
+/** Whether a request has followed a fault. The reads that a step repeats after its own fault are compared there. */
+export function hasLaterRequest({ steps, faults }: Transcript): boolean {
+  const firstFault = steps.findIndex(({ kind, id }) => kind === 'compare' && faults.has(id));
+  return (
+    firstFault >= 0 && steps.slice(firstFault + 1).some((step) => listRequests(step).length > 0)
+  );
+}
+
+function listRequests(step: Step): readonly ScriptedRequest[] {
+  return step.kind === 'compare' ? step.reads : listWrites([step]);
+}
+
+export async function examineTwin(
+  transcript: Transcript,
+  controls: Controls,
+): Promise<TwinExamination> {
+  const twins: Transcript[] = [];
+  let { masks } = controls;
+  /** Adds twins for as long as a divergence survives them. */
+  const screen = async (count: number): Promise<Divergence | 'same' | 'incomparable'> => {
+    for (;;) {
+      const found = twins.length === 0 ? undefined : findDivergence([transcript], twins, masks);
+      if (typeof found === 'string' || (found !== undefined && twins.length >= count)) return found;
+      const twin = await runTwin(transcript, twins.length, controls);
+      if (twin === undefined) return found ?? 'incomparable';
+      twins.push(twin);
+    }
+  };
+  for (let searches = 0; ; searches++) {
+    const wanted = await screen(screeningTwins);
+    if (wanted === 'same') return { kind: wanted };
+    if (wanted === 'incomparable') {
+      const runs = [transcript, ...twins];
+      const write = listWrites(transcript.steps).find((each) =>
+        isUnsteady(listAnswers(runs, each)),
+      );
+      return { kind: wanted, write: write?.operation };
+    }
+    const { request, field } = wanted;
+    const unexplained = { kind: 'unexplained', operation: request.operation, field } as const;
+    if (searches === maxSearches) return unexplained;
+    const result = await confirm({ transcript, twins, wanted, masks }, controls);
+    if (typeof result === 'object') return { kind: 'finding', finding: result };
+    if (result === 'process') masks = leaveOut(wanted, masks);
+    else if (isSame(await screen(pauseFactors.length), wanted)) return unexplained;
+  }
+}
+
+function isSame(found: Divergence | string, { request, field }: Divergence): found is Divergence {
+  return typeof found === 'object' && found.request.id === request.id && found.field === field;
+}
+
+function leaveOut({ request: { operation }, field }: Divergence, masks: Masks): Masks {
+  const { processes = [], ignored = [] } = masks;
+  return isWhole(field)
+    ? { ...masks, processes: [...processes, { operations: [operation], fields: [] }] }
+    : { ...masks, ignored: [...ignored, `${operation} ${field}`] };
+}
+
+function runTwin(
+  faulty: Transcript,
+  turn: number,
+  controls: Controls,
+): Promise<Transcript | undefined> {
+  const fault = faulty.steps.findLast(
+    (step) => step.kind === 'compare' && faulty.faults.has(step.id),
+  );
+  const age: Step[] =
+    turn === agedTwin && fault?.kind === 'compare'
+      ? [{ kind: 'survey', id: 0, reads: [], fault: fault.fault }]
+      : [];
+  const steps = faulty.steps.flatMap((step): Step | Step[] => {
+    if (step.kind === 'survey') return [];
+    if (step.kind !== 'compare') return step;
+    return [{ ...step, fault: undefined, pausesMs: [] }, toPause(step, faulty, pauseFactors[turn])];
+  });
+  return controls.run([...age, ...steps], { seedOffset: 1 + turn });
+}
+
+/** Finds the first answer after a fault in which the faulty runs agree, the twins agree, and the two differ. */
+function findDivergence(
+  faulty: readonly [Transcript, ...Transcript[]],
+  twins: readonly Transcript[],
+  known: Masks,
+  others: readonly Transcript[] = [],
+): Divergence | 'same' | 'incomparable' {
+  const [{ steps, faults }] = faulty;
+  const firstFault = steps.findIndex(({ kind, id }) => kind === 'compare' && faults.has(id));
+  const entries = steps.flatMap((step, at) =>
+    listRequests(step).map((request) => ({ step, request, isLater: at > firstFault })),
+  );
+  const groups = entries.map(({ request, isLater }) =>
+    (isLater ? [faulty, twins] : [[...faulty, ...twins]]).map((runs) => ({
+      operation: request.operation,
+      answers: listAnswers(runs, request),
+    })),
+  );
+  // After a write that went another way by chance, or got no answer, the states may differ.
+  const end = entries.findIndex(
+    ({ step }, at) =>
+      step.kind === 'write' && groups[at]?.some(({ answers }) => isUnsteady(answers)),
+  );
+  const comparable = end < 0 ? entries : entries.slice(0, end);
+  const earlier = others.length === 0 ? [] : listRepetitions(others);
+  const masks = {
+    ...known,
+    noises: [learnNoise([...groups.slice(0, comparable.length).flat(), ...earlier])],
+  };
+  let hasCompared = false;
+  for (const { step, request } of comparable.filter(({ isLater }) => isLater)) {
+    const [expected] = listAnswers(twins, request);
+    const [actual] = listAnswers(faulty, request);
+    if (expected === undefined || actual === undefined || [expected, actual].some(isUnavailable))
+      continue;
+    hasCompared = true;
+    const found = listDifferences(request.operation, [expected, actual], masks).find(
+      ({ before, after }) => [before, after].some((value) => parseTime(value).length === 0),
+    );
+    if (found !== undefined) return { ...found, request, step };
+  }
+  return hasCompared ? 'same' : 'incomparable';
+}
+
+function listAnswers(runs: readonly Transcript[], { id }: ScriptedRequest): ApiAnswer[] {
+  return runs.flatMap(({ exchanges }) => exchanges.get(id)?.answers ?? []);
+}
+
+function isUnsteady(answers: readonly ApiAnswer[]): boolean {
+  return answers.some((each) => isUnavailable(each) || each.status !== answers[0]?.status);
+}
+
+/** Lists the answers of runs with the same steps, by request. */
+function listRepetitions(runs: readonly Transcript[]) {
+  const requests = (runs[0]?.steps ?? []).flatMap(listRequests);
+  return requests.map((each) => ({ operation: each.operation, answers: listAnswers(runs, each) }));
+}
+
+interface Suspicion {
+  readonly transcript: Transcript;
+  /** The twins of the whole run, which know its noise. */
+  readonly twins: readonly Transcript[];
+  readonly wanted: Divergence;
+  readonly masks: Masks;
+}
+
+/** Resolves with `process` if the divergence needs no write before the fault, and with `absent` if it does not recur. */
+async function confirm(
+  { transcript, twins, wanted, masks }: Suspicion,
+  controls: Controls,
+): Promise<Finding | 'process' | 'absent'> {
+  const { request, step } = wanted;
+  const last: Step =
+    step.kind === 'compare'
+      ? { kind: 'compare', id: step.id, reads: [request], pausesMs: [] }
+      : step;
+  const compare = async (prefix: readonly Step[], runs: number, twinCount: number) => {
+    const first = prefix.some(({ kind }) => kind === 'compare')
+      ? await controls.run([...prefix, last])
+      : undefined;
+    if (first === undefined) return undefined;
+    const faulty: [Transcript, ...Transcript[]] = [first];
+    const own: Transcript[] = [];
+    let found: Divergence | string = 'same';
+    for (let turn = 0; turn < twinCount; turn++) {
+      const twin = await runTwin(first, turn, controls);
+      const again =
+        turn + 1 < runs ? await controls.run([...prefix, last], { seedOffset: 10 + turn }) : first;
+      if (twin === undefined || again === undefined) return undefined;
+      own.push(twin);
+      faulty.push(again);
+      found = findDivergence(faulty, own, masks, twins);
+      if (!isSame(found, wanted)) return undefined;
+    }
+    return typeof found === 'string' ? undefined : { first, found };
+  };
+  const whole = listStepsBefore(transcript, step.id);
+  const essential = keepEssential(whole, transcript);
+  // A refused write or a read may have had an effect.
+  const all = (await compare(essential, 2, 1)) === undefined ? whole : essential;
+  if (all === whole && (await compare(whole, 2, 1)) === undefined) return 'absent';
+  const prefix = await shrinkSteps(all, {
+    needed: [request],
+    isEnough: async (steps) => (await compare(steps, 1, 1)) !== undefined,
+    maxTests: controls.isSimulated ? 60 : 6,
+  });
+  // Without a write before it, a fault can have changed only the process.
+  const lastFault = prefix.findLastIndex(({ kind }) => kind === 'compare');
+  if (listWrites(prefix.slice(0, lastFault)).length === 0) return 'process';
+  const shown = await compare(prefix, faultyRuns, pauseFactors.length);
+  return shown === undefined ? 'absent' : describe(shown.first, shown.found);
+}
+
+function describe(transcript: Transcript, found: Divergence): Finding {
+  const { steps } = transcript;
+  const { request, step, field, before, after } = found;
+  const narrator = new Narrator(transcript, [request]);
+  const text = narrator.formatRequest(request);
+  const change = narrator.formatDifference(
+    { field, before: after, after: before },
+    'is %, but % without it',
+  );
+  return {
+    summary: `${nameFault(steps)} changed the later answer of ${text}: ${change}`,
+    operation: listWrites(steps).at(-1)?.operation ?? '',
+    field,
+    steps,
+    requests: [...narrator.listSteps(), ...(step.kind === 'write' ? [] : [text])],
+    declaration: declareIntended(request.operation, field),
+  };
+}

@@ -1,0 +1,42 @@
+import { examineApi } from './api/examine.ts';
+import type { NodeLog } from '../../../checkers/log-patterns.ts';
+import type { Plan, Results } from '../../../core/run/run.ts';
+import type { CheckContext, Checker } from '../../../core/verdict/checker.ts';
+import type { Obligation } from '../../../core/verdict/obligations.ts';
+import type { Execution } from '../../../runner/execution.ts';
+import { evaluateRun } from '../../../runner/verdict/evaluate.ts';
+import { listUnsupported } from '../../../plan/unsupported.ts';
+import { type Parts, getNemeses } from '../../../plan/registry/parts.ts';
+import { addCauses } from './add-causes.ts';
+
+interface EvaluationContext extends Pick<CheckContext, 'signal' | 'threads'> {
+  readonly parts: Parts;
+  readonly checker: Checker;
+  /** What the user has asked for, beyond what every run owes. Default: nothing. */
+  readonly asked?: readonly Obligation[];
+  /** Each call starts from the beginning of the logs. */
+  readonly readLogs: () => Iterable<NodeLog>;
+  /** Whether they come from the run's directory. */
+  readonly areLogsSaved: boolean;
+}
+
+/** Computes the verdict of an execution and the causes of its violations, whether it was saved or not. */
+export async function evaluateExecution(
+  plan: Plan,
+  execution: Execution,
+  { parts, checker, readLogs, areLogsSaved, ...context }: EvaluationContext,
+): Promise<Results> {
+  const { workload, system } = parts;
+  const examined = await examineApi(plan, execution, { parts, signal: context.signal });
+  const decided = examined === undefined ? checker : { ...checker, check: () => examined.verdict };
+  const results = await evaluateRun(plan, execution, decided, {
+    ...context,
+    system,
+    workload,
+    logs: readLogs(),
+    unsupported: [...(examined?.record ?? []), ...listUnsupported(plan, parts, execution.facts)],
+    nemeses: new Map(Object.entries(getNemeses(system))),
+    hasNoLeader: system.traits?.hasNoLeader,
+  });
+  return addCauses(results, execution, { plan, system, logs: readLogs(), areLogsSaved });
+}

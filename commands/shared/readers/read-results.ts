@@ -1,0 +1,118 @@
+// The reader of a run's `results.json`. The texts in this file are those of format 1, and do not follow
+// the wording of later versions.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { blameInput } from '../../../core/failure.ts';
+import type { Exercised, Results } from '../../../core/run/run.ts';
+import type { Cause } from '../../../core/verdict/cause.ts';
+import type { RunFinding } from '../../../core/verdict/finding.ts';
+import { createUntried } from '../../../core/verdict/obligations.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
+import { classifyReason, getFailureSignature, isCustom } from '../../../diagnosis/failure-kind.ts';
+import {
+  hasValidity,
+  readStored,
+  upgradeFaultCounts,
+  upgradeValues,
+} from '../../../results/format.ts';
+import { resultsFile } from '../../../results/run-directory.ts';
+
+/**
+ * Reads the results of the run in a directory. Resolves with undefined if it has no verdict, and throws
+ * `UsageError` if they are invalid.
+ */
+export async function readResults(directory: string): Promise<Results | undefined> {
+  const path = join(directory, resultsFile);
+  if (!existsSync(path)) return undefined;
+  const { schema, ...saved } = await readStored(path, hasValidity);
+  const results = saved as unknown as Results;
+  if (schema === 2) return results;
+  return blameInput(`expected the results of a run in ${path}`, () => upgradeResults(results));
+}
+
+function upgradeResults(saved: Results): Results | undefined {
+  const isAborted = saved.reason.includes('dtest itself was killed before the end');
+  // `report` could call the history of an aborted run valid.
+  if (saved.valid === 'valid' && (isAborted || saved.isAborted === true)) return undefined;
+  const { exercised, causes, findings } = saved;
+  const verdict = upgradeVerdict(saved.verdict);
+  const rules =
+    saved.exposure === undefined ? mapCustomSignatures(verdict) : new Map<string, string>();
+  const upgrade = saved.exposure === undefined ? upgradeCause : omitFormerSignature;
+  return {
+    ...saved,
+    verdict,
+    faults: saved.faults.map(upgradeFaultCounts),
+    ...(isAborted && { isAborted }),
+    ...(exercised && { exercised: upgradeExercised(exercised) }),
+    ...(causes && { causes: causes.map((cause) => upgrade(cause, rules)) }),
+    ...(findings && { findings: findings.map((finding) => upgradeFinding(finding, rules)) }),
+  };
+}
+
+function upgradeVerdict(saved: Verdict): Verdict {
+  const { details, parts } = saved;
+  const verdict = {
+    ...saved,
+    ...(details && { details: upgradeValues(details) }),
+    ...(parts && { parts: parts.map(upgradeVerdict) }),
+  };
+  return verdict.valid === 'invalid' ? moveFactsToDetails(verdict) : verdict;
+}
+
+/** The summary of a violation could end with its counts, as in `(lost: 2, stale: 1)`, and then with its guarantee. */
+function moveFactsToDetails(verdict: Verdict): Verdict {
+  if (isCustom(verdict)) return verdict;
+  const [summary = ''] = verdict.summary.split(/ \(guarantee checked: |; a weaker guarantee /u, 1);
+  const worstKind = /\(([\w-]+): \d+(?:, [\w-]+: \d+)*\)$/u.exec(summary)?.[1];
+  const guarantee = /\(guarantee checked: (.*?)\)(?:;|$)/u.exec(verdict.summary)?.[1];
+  const facts = {
+    ...(worstKind !== undefined && verdict.details?.[worstKind] !== undefined && { worstKind }),
+    ...(guarantee !== undefined && { guarantee }),
+  };
+  const details = { ...facts, ...verdict.details };
+  return { ...verdict, summary, ...(Object.keys(details).length > 0 && { details }) };
+}
+
+function upgradeExercised(saved: Omit<Exercised, 'obligations'>): Exercised {
+  return { obligations: saved.notTried.map((phrase) => createUntried(phrase)), ...saved };
+}
+
+/** Today's signatures, by those that were saved. */
+type Signatures = ReadonlyMap<string, string>;
+
+/** Until 0.4.0, the signature of a custom checker had only the beginning of its summary. */
+function mapCustomSignatures(verdict: Verdict): Signatures {
+  const inner = (verdict.parts ?? []).flatMap((part) => [...mapCustomSignatures(part)]);
+  const signature = isCustom(verdict) ? getFailureSignature(verdict) : null;
+  if (signature === null) return new Map(inner);
+  return new Map([...inner, [`${verdict.checker}: ${classifyReason(verdict.summary)}`, signature]]);
+}
+
+/** In 0.4.0 every violation was a bug, and saved commands such as `replay RUN#2` name them by number. */
+function upgradeCause(cause: Cause, customSignatures: Signatures): Cause {
+  const { violation } = cause;
+  const custom = customSignatures.get(violation.signature);
+  const isRule =
+    violation.kind === 'anomaly' &&
+    (custom !== undefined || ['invariants', 'logs', 'log-patterns'].includes(violation.checker));
+  const signature = custom ?? violation.signature;
+  return {
+    ...cause,
+    violation: { ...violation, signature, isIndependent: true, ...(isRule && { isRule }) },
+  };
+}
+
+function omitFormerSignature(
+  cause: Cause & { readonly violation: { readonly formerSignature?: string } },
+): Cause {
+  const { formerSignature: _, ...violation } = cause.violation;
+  return { ...cause, violation };
+}
+
+function upgradeFinding(
+  { formerCause: _, ...finding }: RunFinding & { readonly formerCause?: string },
+  customSignatures: Signatures,
+): RunFinding {
+  return { ...finding, cause: customSignatures.get(finding.cause) ?? finding.cause };
+}

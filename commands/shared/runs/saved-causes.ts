@@ -1,0 +1,36 @@
+// Adds what further runs have shown to the causes of a saved run.
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Results, Run } from '../../../core/run/run.ts';
+import { maskData } from '../../../core/secrets/mask.ts';
+import type { Cause } from '../../../core/verdict/cause.ts';
+import {
+  explanationFile,
+  jsonArtifact,
+  resultsFile,
+  tryWriteArtifacts,
+} from '../../../results/run-directory.ts';
+
+export interface UpdatedRun<Saved> {
+  readonly run: Saved;
+  /** The files that could not be written. */
+  readonly problems: readonly string[];
+}
+
+/** Replaces the cause of the same violation in `results.json`. The reports must be rendered afterwards. */
+export async function saveCause<Saved extends Run>(
+  run: Saved,
+  cause: Cause,
+): Promise<UpdatedRun<Saved>> {
+  const { id, summary } = cause.violation;
+  const causes = (run.results.causes ?? []).map((each) =>
+    each.violation.id === id && each.violation.summary === summary ? maskData(cause) : each,
+  );
+  const results: Results = { ...run.results, causes };
+  const problems = await tryWriteArtifacts(run, [
+    jsonArtifact(resultsFile, { schema: 2, ...results }),
+  ]);
+  // The saved story is outdated now.
+  await rm(join(run.path, explanationFile), { force: true }).catch(() => undefined);
+  return { run: { ...run, results }, problems };
+}

@@ -1,0 +1,144 @@
+// Plans the workload `api`, whose faults come one at a time, between its requests or within one.
+import { isCrash, roundMs } from '../core/api/script.ts';
+import { UsageError } from '../core/failure.ts';
+import { type Rng, rngOf } from '../core/math/rng.ts';
+import type { Plan, PlannedFault } from '../core/run/run.ts';
+import type { System } from '../core/system/system.ts';
+import { defaultEnvironment } from '../worlds/simulator/environment.ts';
+import type { NemesisChoice } from '../runner/faults/fault-plan.ts';
+import { removeExcludedFaults } from './excluded-faults.ts';
+import { type NemesisScope, isAllFaults, parseNemesis } from './nemesis-choice.ts';
+
+/** The observer must see that a node was down, or the fault would seem to have had no effect. */
+const faultMs = 400;
+/** A crash needs a run with the same beginning for comparison, which is cheapest without other faults. */
+const crashShare = 1 / 3;
+
+export interface ApiFaultOptions {
+  /** The value of `--nemesis`. */
+  readonly nemesis: string | undefined;
+  readonly isSwarm: boolean;
+  readonly system: System;
+  readonly seed: number;
+}
+
+/** Chooses the kinds of faults. Those that only disturb requests in flight are no part of `all`. */
+export function chooseApiFaults(options: ApiFaultOptions, scope: NemesisScope): NemesisChoice[] {
+  const { nemesis = 'default', isSwarm, seed } = options;
+  const isDefault = nemesis.trim() === 'default';
+  if (!isDefault && !isAllFaults(nemesis)) return parseNamed(nemesis, scope);
+  const usual = listUsualFaults(options, scope).flatMap((name) => {
+    try {
+      return parseNemesis(name, scope);
+    } catch (error) {
+      if (error instanceof UsageError) return [];
+      throw error;
+    }
+  });
+  const all = removeExcludedFaults(usual, nemesis, scope.known);
+  const { crashes = [], others = [] } = Object.groupBy(all, ({ nemesis: { name } }) =>
+    name === 'ambush' ? 'crashes' : 'others',
+  );
+  if (!isSwarm) return isDefault ? others : [...others, ...crashes];
+  const rng = rngOf(seed, 'api faults');
+  const isCrashSeed = crashes.length > 0 && (others.length === 0 || rng.float() < crashShare);
+  return isCrashSeed ? [rng.pick(crashes)] : others;
+}
+
+function listUsualFaults(
+  { system: { traits, extensions } }: ApiFaultOptions,
+  { world, topology }: NemesisScope,
+): string[] {
+  const mayRestartAll = traits?.fullRestart !== false;
+  const variants = [
+    ...(topology.nodes > 1 || !mayRestartAll ? ['one'] : []),
+    ...(mayRestartAll ? ['all'] : []),
+  ];
+  const kinds = world === 'sim' ? ['kill', 'stop', 'power'] : ['kill', 'stop'];
+  return [
+    ...kinds.flatMap((kind) => variants.map((variant) => `${kind}:${variant}`)),
+    ...(extensions?.nemeses ?? []).map(({ name }) => name),
+    ...(world === 'sim' ? ['ambush:kill', 'ambush:power'] : []),
+  ];
+}
+
+function parseNamed(text: string, scope: NemesisScope): NemesisChoice[] {
+  return parseNemesis(text, scope).map((choice) => {
+    if (choice.nemesis.name !== 'ambush') return choice;
+    const variants = choice.variants.filter((variant) => isCrash({ kind: 'ambush', variant }));
+    if (variants.length > 0) return { ...choice, variants };
+    throw new UsageError(
+      'expected ambush:kill or ambush:power with --world sim, which are the only ambushes of the workload api',
+    );
+  });
+}
+
+/** Plans one round for each fault. Every kind occurs, a crash first and only once, and an operator's action before a restart. */
+export function planApiFaults(
+  kinds: readonly NemesisChoice[],
+  { seed, timeMs }: Pick<Plan, 'seed' | 'timeMs'>,
+): PlannedFault[] {
+  const rng = rngOf(seed, 'faults');
+  const sorted = kinds.toSorted((one, other) =>
+    one.nemesis.name.localeCompare(other.nemesis.name, 'en'),
+  );
+  const { crashes = [], others = [] } = Object.groupBy(sorted, ({ nemesis }) =>
+    nemesis.name === 'ambush' ? 'crashes' : 'others',
+  );
+  const count = Math.max(others.length, Math.round(timeMs / roundMs));
+  const cycles = Array.from({ length: count }, () => orderCycle(others, rng));
+  return [...crashes, ...cycles.flat().slice(0, count)].map(
+    ({ nemesis, variants, ...aim }, round) => ({
+      kind: nemesis.name,
+      variant: rng.pick(variants),
+      draw: rng.int(0, 2 ** 32 - 1),
+      ...aim,
+      atMs: round * roundMs,
+      durationMs: faultMs,
+    }),
+  );
+}
+
+function orderCycle(kinds: readonly NemesisChoice[], rng: Rng): NemesisChoice[] {
+  const order = rng.shuffle(kinds);
+  const lastRestart = order.findLast(({ nemesis }) => nemesis.effects?.holdsProcess === 'down');
+  return lastRestart === undefined
+    ? order
+    : [...order.filter((each) => each !== lastRestart), lastRestart];
+}
+
+/** Gives a plan one client, and a simulation in which only its faults disturb the nodes. Throws if an option rules that out. */
+export function adaptApiPlan(
+  plan: Plan,
+  { launch: { databases = [] } }: System,
+  { concurrency = 1 }: { readonly concurrency?: number | undefined },
+): Plan {
+  const { world, viaBalancer, mode, conditions } = plan;
+  if (world === 'existing') {
+    throw new UsageError(
+      'expected a cluster that dtest starts, because the workload api sends every request that its description has; remove `addresses`',
+    );
+  }
+  // A statement proxy would give the isolated nodes a route to the user's own database.
+  const external = databases.find(({ server }) => typeof server !== 'string');
+  if (external !== undefined) {
+    throw new UsageError(
+      `expected a database that dtest starts, because the workload api sends every request that its description has; remove \`url\` from the role ${external.role}`,
+    );
+  }
+  const flag = [
+    concurrency > 1 && '--concurrency',
+    viaBalancer !== undefined && '--via-balancer',
+    mode === 'liveness' && '--mode liveness',
+  ].find(Boolean);
+  if (typeof flag === 'string')
+    throw new UsageError(
+      `expected no ${flag}, because the workload api sends one request at a time to a node of its choice`,
+    );
+  const calm = conditions && {
+    ...defaultEnvironment,
+    clocks: { ...conditions.clocks, drift: 0 },
+    isStartSaved: true as const,
+  };
+  return { ...plan, concurrency: 1, ...(calm && { conditions: calm }) };
+}

@@ -1,0 +1,121 @@
+// Lists what a user has asked for, from the options and the system file alone.
+import { hasLogs } from '../core/cluster/world-traits.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
+import type { OpName } from '../core/history/event.ts';
+import type { Plan, Results } from '../core/run/run.ts';
+import type { System } from '../core/system/system.ts';
+import {
+  type Obligation,
+  declarationNames,
+  listOpen,
+  nameSize,
+} from '../core/verdict/obligations.ts';
+import { faultAliases } from '../nemesis/catalog.ts';
+import { getNemeses } from './registry/parts.ts';
+import { namesFault } from './nemesis-choice.ts';
+import type { ResolvedTest } from './resolve-test.ts';
+import { listNamedSizes } from './value-sizes.ts';
+
+/** `plan` is that of any seed. It supplies the world, the size of the cluster and the canonical names of the faults. */
+export function listObligations(test: ResolvedTest, plan: Plan): Obligation[] {
+  const sizes = listNamedSizes(test.parts, test.choices.valueSizes);
+  return [
+    ...listFaults(test, plan),
+    ...listDeclarations(test.parts.system, plan),
+    ...sizes.map((size) => oblige('size', nameSize(size), 'no run wrote one')),
+  ];
+}
+
+/** Lists the operations that the workload must send, unless the options or a user's generator rule some out. */
+export function listWorkloadOperations({ parts, choices }: ResolvedTest): readonly OpName[] {
+  const { workload, system } = parts;
+  const isOneSided = choices.readRatio === 0 || choices.readRatio === 1;
+  if (isOneSided || workload.hasCustomGenerator === true) return [];
+  return workload.operations.filter((op) => system.driver.operations.includes(op));
+}
+
+/** Lists what a single run owes. */
+export function listRunObligations(test: ResolvedTest, plan: Plan): Obligation[] {
+  const reason = 'the run ended before it was sent; run longer';
+  return [
+    ...listWorkloadOperations(test).map((op) => oblige('operation', op, reason)),
+    ...listObligations(test, plan),
+  ];
+}
+
+/**
+ * Lists what the replay of a run owes. It repeats the recorded operations and faults, so it must not pass
+ * for lack of one that made the run inconclusive. A failed run may simply have ended before that was due.
+ */
+export function listReplayObligations(
+  system: System,
+  plan: Plan,
+  original: Results | undefined,
+): Obligation[] {
+  const record = original?.valid === 'unknown' ? (original.exercised?.obligations ?? []) : [];
+  const open = listOpen(record).filter(
+    ({ isRequired, kind }) => isRequired && kind !== 'declaration',
+  );
+  return [...open, ...listDeclarations(system, plan)];
+}
+
+/** The faults of `all` are owed only together, because many have no effect on a given system. */
+function listFaults({ parts, choices }: ResolvedTest, plan: Plan): Obligation[] {
+  const { nemesis = 'default', schedule } = choices;
+  // Each run answers for its own default faults, and for its schedule.
+  if (nemesis.trim() === 'default' || schedule !== undefined) return [];
+  const known = getNemeses(parts.system);
+  const text = nemesis
+    .split(',')
+    .map((fault) => resolveAlias(fault.trim(), plan, known))
+    .join();
+  const reason = 'no conclusive run injected it';
+  const isNamed = (kind: string): boolean => !namesFault(text, 'all') || namesFault(text, kind);
+  const isVariant = (kind: string, word: string): boolean =>
+    known[kind]?.variants.includes(word) === true;
+  return plan.nemesis.flatMap((name) => {
+    const [kind = name, ...details] = name.split(':');
+    const isAimed = details.length > 1 || details.some((each) => !isVariant(kind, each));
+    if (isAimed) return oblige('fault', name, 'it had no effect in any conclusive run');
+    if (details.length > 0 && namesFault(text, name)) return oblige('fault', name, reason);
+    return { kind: 'fault', name: kind, isRequired: isNamed(kind), reason };
+  });
+}
+
+/** Replaces an alias, such as `latency`, with the first of its faults that the plan has. */
+function resolveAlias(fault: string, plan: Plan, known: Readonly<Record<string, Nemesis>>): string {
+  const [kind = fault, ...details] = fault.split(':');
+  if (Object.hasOwn(known, kind)) return fault;
+  const planned = new Set(plan.nemesis.map((name) => name.split(':')[0]));
+  const target = faultAliases[kind]?.find((each) => planned.has(each.split(':')[0]));
+  return [target ?? kind, ...details].join(':');
+}
+
+/** The other fields of a system file either start the nodes, or relax a check. */
+function listDeclarations({ traits = {}, launch, simulation }: System, plan: Plan): Obligation[] {
+  const { term, hash } = traits.leaderReports ?? {};
+  const declare = (name: string, reason: string): Obligation => oblige('declaration', name, reason);
+  const logs = hasLogs(plan) ? (launch.logs ?? []) : [];
+  // For a protocol, dtest itself sets `leaderReports`, whether or not the protocol has terms.
+  const comparesReports = plan.nodes > 1 && simulation === undefined;
+  return [
+    ...(comparesReports && hash !== undefined
+      ? [declare(declarationNames.hashes, hashAdvice)]
+      : []),
+    ...(comparesReports && term === 'election'
+      ? [declare(declarationNames.terms, termAdvice)]
+      : []),
+    ...(plan.checkerOptions?.staleReads === 'followers'
+      ? [declare(declarationNames.leaderReads, 'no node that served one claimed to lead')]
+      : []),
+    ...logs.map((each) => declare(declarationNames.logs(each), 'no node had one; correct `logs`')),
+  ];
+}
+
+const hashAdvice =
+  '`leaderReports` declares them, but no two nodes reported a `stateHash` for one `appliedIndex`';
+const termAdvice = '`leaderReports` declares them, but no leader reported a `term`';
+
+export function oblige(kind: Obligation['kind'], name: string, reason: string): Obligation {
+  return { kind, name, isRequired: true, reason };
+}

@@ -1,0 +1,99 @@
+import { hash } from 'node:crypto';
+import type { WorldName } from '../core/cluster/cluster.ts';
+import {
+  type BuiltProgram,
+  buildOrdinaryProgram,
+  createOrdinaryBuild,
+} from '../core/host/go-build.ts';
+import { UsageError } from '../core/failure.ts';
+import type { Plan } from '../core/run/run.ts';
+import type { GoPackage, Launch, System } from '../core/system/system.ts';
+import { buildForSimulator, createSimulatorBuild } from '../worlds/simulator/go/build.ts';
+import { buildGuest } from '../worlds/simulator/native/build.ts';
+import { type Build, buildInBackground } from '../core/host/go-command.ts';
+import { hasHost } from '../core/host/host-exchange.ts';
+import { plural } from '../reports/format.ts';
+import { assertWorldSupported } from './worlds/compatibility.ts';
+
+/** Builds the Go programs of a system if the world runs them, and returns what a plan says about them. */
+export function planProgram(
+  { launch }: System,
+  world: WorldName,
+): Pick<Plan, 'hasOpaqueNodes' | 'programSha256'> {
+  const packages = listNodePackages(launch);
+  if (world === 'sim' && launch.isUserProgram) {
+    if (packages.length === 0) buildGuest();
+    const built = listSimulatedPackages(launch).map(buildForSimulator);
+    return { hasOpaqueNodes: true, ...(built.length > 0 && { programSha256: identify(built) }) };
+  }
+  if (packages.length === 0 || !usesHostBuild(launch, world)) return {};
+  return { programSha256: identify(packages.map(buildOrdinaryProgram)) };
+}
+
+function usesHostBuild({ image }: Launch, world: string): boolean {
+  return world === 'local' || (world === 'docker' && image.kind === 'host');
+}
+
+function listNodePackages({ go, goByNode }: Launch): GoPackage[] {
+  return go === undefined ? [] : [...new Set([go, ...(goByNode?.values() ?? [])])];
+}
+
+export function listSimulatedPackages(launch: Launch): GoPackage[] {
+  return listNodePackages(launch).concat(launch.goClient ?? []);
+}
+
+function identify(programs: readonly BuiltProgram[]): string {
+  const hashes = programs.map(({ sha256 }) => sha256).join('');
+  return programs.length === 1 ? hashes : hash('sha256', hashes);
+}
+
+const progressIntervalMs = 10_000;
+
+/** Builds the Go programs of a system ahead of its plan, which could not show the progress. */
+export async function buildWithProgress(
+  system: System,
+  world: string,
+  onNote: ((line: string) => void) | undefined,
+): Promise<void> {
+  const { launch } = system;
+  if (world === 'sim') {
+    assertWorldSupported(system, world);
+    // The container of a Mac gets the programs already built.
+    if (!hasHost()) await buildEach(listSimulatedPackages(launch), createSimulatorBuild, onNote);
+  } else if (usesHostBuild(launch, world)) {
+    await buildEach(listNodePackages(launch), createOrdinaryBuild, onNote);
+  }
+}
+
+/** Builds packages one after the other, and reports the progress of each. */
+export async function buildEach(
+  sources: readonly GoPackage[],
+  createBuild: (source: GoPackage) => Build<unknown>,
+  onNote: ((line: string) => void) | undefined,
+): Promise<void> {
+  for (const source of sources) {
+    const heading = `building ${source.path} with go`;
+    const packages: string[] = [];
+    const startMs = performance.now();
+    onNote?.(heading);
+    using _timer = setInterval(() => {
+      const seconds = Math.round((performance.now() - startMs) / 1000);
+      const latest = packages.length === 0 ? '' : `, the latest ${String(packages.at(-1))}`;
+      onNote?.(`${heading}: ${plural(packages.length, 'package')} in ${seconds} s${latest}`);
+    }, progressIntervalMs);
+    await buildInBackground(createBuild(source), (name) => packages.push(name));
+  }
+}
+
+const dayMs = 24 * 3600 * 1000;
+
+/** Returns the day on which simulated programs start. By default it is the next one, on which a certificate of today is valid. */
+export function planDate(given: string | undefined, nowMs = Date.now()): string {
+  const format = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
+  if (given === undefined) return format(nowMs + dayMs);
+  const ms = /^2[01]\d\d-\d\d-\d\d(?:T\d\d:\d\dZ)?$/.test(given) ? Date.parse(given) : NaN;
+  if (!Number.isNaN(ms) && given.startsWith(format(ms))) return given;
+  throw new UsageError(
+    `expected --date to be like 2027-03-01 or 2027-03-01T14:30Z, from 2000 to 2199, got ${JSON.stringify(given)}`,
+  );
+}

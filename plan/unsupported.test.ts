@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { describeOpen } from '../core/verdict/obligations.ts';
+import { getBundledParts } from './registry/parts.ts';
+import { planCommand } from '../commands/testing/plans.ts';
+import { listUnsupported } from './unsupported.ts';
+
+it.each([
+  ['partition,kill', true],
+  ['kill,power', false],
+  ['none', false],
+])('a run with the faults %s names power loss as not tried: %s', (faults, expected) => {
+  const plan = planCommand(`register --world sim --nemesis ${faults}`);
+  const untried = listUnsupported(plan, getBundledParts('register', 'raft'), {});
+  expect(describeOpen(untried).join().includes('--nemesis power')).toBe(expected);
+});

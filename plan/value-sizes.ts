@@ -1,0 +1,114 @@
+import { UsageError } from '../core/failure.ts';
+import { rngOf } from '../core/math/rng.ts';
+import type { Plan } from '../core/run/run.ts';
+import { type System, isValueSize, maxValueSize } from '../core/system/system.ts';
+import type { Workload } from '../core/workload/workload.ts';
+import { collectionWorkloads } from '../runner/clients/long-values.ts';
+import type { Parts } from './registry/parts.ts';
+import type { SwarmProfile } from './swarm-profiles.ts';
+
+/** In these workloads, no two writes have the same value, and a read returns one of them. */
+const registerWorkloads = ['register', 'rw', 'kv', 'kv-cas'];
+/** These send their values with the client's `write` too, which is what `valueSizes` describes. */
+const declaredWorkloads = [...registerWorkloads, 'kv-scan'];
+/** All workloads whose values are not counted or summed. */
+const textWorkloads = [
+  ...declaredWorkloads,
+  'kv-txn',
+  'txn-rw-register',
+  'queue',
+  ...collectionWorkloads,
+];
+
+/** The other seeds keep the numbers, which are cheaper, and with which a log has many records in one page. */
+const fractionOfSeeds = 0.4;
+
+interface SizeChoices {
+  readonly valueSizes?: readonly string[] | undefined;
+  readonly acceptedSizes?: readonly number[] | undefined;
+  readonly damagedSize?: number | undefined;
+  readonly swarm?: string | undefined;
+  readonly seed: number;
+  readonly texts?: SwarmProfile['texts'];
+}
+
+/** Plans the sizes of `--value-sizes`, or else those that the system declares or has accepted. */
+export function planValueSizes(
+  { workload, system }: Parts,
+  { valueSizes: given, acceptedSizes = [], damagedSize, swarm, seed, texts }: SizeChoices,
+): Pick<Plan, 'valueSizes'> {
+  // The command of a seed has no swarm, and names its sizes only if they differ from the declared ones.
+  const measured = swarm === 'wide' ? acceptedSizes : [];
+  const available = listDeclaredSizes(workload.name, system) ?? measured;
+  // Every seed should show what the measurement has seen.
+  const isDrawn = swarm === 'wide' && damagedSize === undefined;
+  const chosen = isDrawn ? drawSizes(available, seed, texts) : available;
+  const valueSizes = given === undefined ? chosen : parseSizes(given, workload);
+  return valueSizes.length === 0 ? {} : { valueSizes };
+}
+
+/** Lists the sizes that `--value-sizes` or the system file names. */
+export function listNamedSizes(
+  { workload, system }: Parts,
+  given: readonly string[] | undefined,
+): readonly number[] {
+  if (given !== undefined) return parseSizes(given, workload);
+  return listDeclaredSizes(workload.name, system) ?? [];
+}
+
+/** Returns undefined if the system does not say which sizes this workload may write. */
+function listDeclaredSizes(workload: string, { traits }: System): readonly number[] | undefined {
+  const declared = traits?.valueSizes;
+  if (!textWorkloads.includes(workload) || declared?.length === 0) return [];
+  if (registerWorkloads.includes(workload)) return declared;
+  return declaredWorkloads.includes(workload) ? declared?.filter((size) => size > 0) : undefined;
+}
+
+/** Whether dtest finds out by itself which sizes a simulated program accepts. */
+export function shouldMeasureSizes({ workload, system }: Parts): boolean {
+  return (
+    system.traits?.mayCarryTexts === true &&
+    listDeclaredSizes(workload.name, system) === undefined &&
+    system.driver.ignoresKeys?.(workload.operations) !== true
+  );
+}
+
+/** Returns the value of `--value-sizes` that reproduces a plan. */
+export function formatValueSizes(plan: Plan, system: System): string | undefined {
+  const declared = listDeclaredSizes(plan.workload, system) ?? [];
+  const planned = (plan.valueSizes ?? []).join(',');
+  return planned === declared.join(',') ? undefined : planned || 'none';
+}
+
+/** The largest values fill every buffer at once, and so would hide what happens to those in between. */
+function drawSizes(
+  available: readonly number[],
+  seed: number,
+  texts: SwarmProfile['texts'],
+): readonly number[] {
+  if (texts === 'all sizes') return available;
+  const rng = rngOf(seed, 'value sizes');
+  const hasTexts = rng.float() < fractionOfSeeds || texts !== undefined;
+  if (available.length === 0 || !hasTexts) return [];
+  const limit = rng.pick(available.toSorted((one, other) => one - other).slice(-3));
+  return available.filter((size) => size <= limit);
+}
+
+function parseSizes(texts: readonly string[], workload: Workload): readonly number[] {
+  if (texts.join(',') === 'none') return [];
+  if (!textWorkloads.includes(workload.name)) {
+    throw new UsageError(
+      `expected --value-sizes with one of the workloads ${textWorkloads.join(', ')}, got "${workload.name}"; leave it out`,
+    );
+  }
+  if (texts.includes('0') && !registerWorkloads.includes(workload.name)) {
+    throw new UsageError(
+      `expected the size 0 only with one of the workloads ${registerWorkloads.join(', ')}, got "${workload.name}"; leave it out`,
+    );
+  }
+  if (texts.every((text) => /^\d+$/.test(text) && isValueSize(Number(text))))
+    return texts.map(Number);
+  throw new UsageError(
+    `expected --value-sizes to be none, or numbers of bytes up to ${maxValueSize} such as 0,300,5000, got "${texts.join(',')}"`,
+  );
+}
