@@ -45,6 +45,7 @@ const outside = [
   'histories/check/',
   'histories/review/',
   'plan/',
+  'whole-api/judge/controls.ts',
   'cli/',
   'scripts/',
   'bin/',

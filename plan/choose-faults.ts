@@ -1,5 +1,5 @@
 import { apiWorkloadName } from '../core/api/description.ts';
-import { chooseApiFaults, planApiFaults } from './api-plan.ts';
+import { chooseApiFaults, planApiFaults } from '../whole-api/plan.ts';
 import { intensities } from '../core/faults/nemesis.ts';
 import { rngOf } from '../core/math/rng.ts';
 import { countMinority, listFailoverRoles } from '../core/system/roles.ts';

@@ -1,5 +1,5 @@
 import { apiWorkloadName } from '../core/api/description.ts';
-import { adaptApiPlan } from './api-plan.ts';
+import { adaptApiPlan } from '../whole-api/plan.ts';
 import { randomInt } from 'node:crypto';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { WorldName } from '../core/cluster/cluster.ts';

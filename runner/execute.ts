@@ -1,5 +1,5 @@
 import { apiWorkloadName } from '../core/api/description.ts';
-import { runApiPhases } from './api/phases.ts';
+import { runApiPhases } from '../whole-api/perform/phases.ts';
 import { getSimulatorLimits } from '../core/simulation/simulator-limits.ts';
 import { compareStates } from './phases/catch-up.ts';
 import { type FailedStart, type Start, checkStart } from './phases/start-check.ts';

@@ -1,5 +1,5 @@
 import type { ApiDescription } from '../core/api/description.ts';
-import type { Transcript } from '../core/api/script.ts';
+import type { Transcript } from '../whole-api/script.ts';
 import type { Address, Cluster, DisruptionBudget, Thrown } from '../core/cluster/cluster.ts';
 import { type History, historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';

@@ -1,5 +1,5 @@
 import type { Workload } from '../core/workload/workload.ts';
-import { api } from './api.ts';
+import { api } from '../whole-api/workload.ts';
 import { append } from './append.ts';
 import { bank } from './bank.ts';
 import { counter } from './counter.ts';

@@ -3,7 +3,7 @@ import { forEachConcurrent } from '../../core/concurrent/for-each-concurrent.ts'
 import { apiWorkloadName } from '../../core/api/description.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { classifyFailure } from '../../diagnosis/failure-kind.ts';
-import { hasSeenNothing } from '../shared/evaluate/api/examine.ts';
+import { hasSeenNothing } from '../../whole-api/judge/examine.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { RunAborted, executeRun } from '../shared/runs/saved-run.ts';
 import { loadWorld } from '../../plan/worlds/worlds.ts';

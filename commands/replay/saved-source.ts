@@ -8,7 +8,7 @@ import { worldTraits } from '../../core/cluster/world-traits.ts';
 import type { Target } from '../../diagnosis/bugs/attempts.ts';
 import { findRemembered } from '../../diagnosis/bugs/matching.ts';
 import { findScript } from '../../diagnosis/reproduction.ts';
-import { withScript } from '../../runner/api/script-plan.ts';
+import { withScript } from '../../whole-api/script-plan.ts';
 import { type Repetition, listSentOperations } from '../../runner/schedule/explicit-plan.ts';
 import { systems } from '../../systems/index.ts';
 import type { BugFile } from '../shared/bugs/bug-file.ts';

@@ -1,6 +1,6 @@
-import { listWrites } from '../../core/api/script.ts';
+import { listWrites } from '../../whole-api/script.ts';
 import { findScript } from '../../diagnosis/reproduction.ts';
-import { withScript } from '../../runner/api/script-plan.ts';
+import { withScript } from '../../whole-api/script-plan.ts';
 import { join } from 'node:path';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Plan, Run } from '../../core/run/run.ts';

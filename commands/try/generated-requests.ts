@@ -1,12 +1,12 @@
 // Sends generated requests without faults, and shows those that the service never accepts.
 import { apiWorkloadName, isAccepted } from '../../core/api/description.ts';
-import { type Transcript, listWrites } from '../../core/api/script.ts';
+import { type Transcript, listWrites } from '../../whole-api/script.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { count, plural } from '../../reports/format.ts';
-import { executeUnsaved } from '../shared/evaluate/api/controls.ts';
-import { countWrites } from '../shared/evaluate/api/coverage.ts';
+import { executeUnsaved } from '../../whole-api/judge/controls.ts';
+import { countWrites } from '../../whole-api/judge/coverage.ts';
 import { prepareTest, resolveWithParts } from '../../plan/resolve-test.ts';
 import { resolveParts } from '../../plan/registry/parts.ts';
 import { whyWorldUnsupported } from '../../plan/worlds/compatibility.ts';

@@ -1,4 +1,4 @@
-import type { ApiScript } from '../api/script.ts';
+import type { ApiScript } from '../../whole-api/script.ts';
 import type { Exposure } from '../faults/fault-class.ts';
 import type { WorldName } from '../cluster/cluster.ts';
 import type { SimulatedEnvironment } from '../simulation/environment.ts';

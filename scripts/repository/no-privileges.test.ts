@@ -74,8 +74,8 @@ interface Exception {
 
 const exceptions: readonly Exception[] = [
   {
-    files: ['workloads/api.ts', 'workloads/api/'],
-    imports: ['core/api/addresses.ts', 'core/api/description.ts', 'core/api/script.ts'],
+    files: ['workloads/index.ts'],
+    imports: ['whole-api/workload.ts'],
     reason: 'Its requests come from a description and from earlier answers, not from a generator.',
   },
   {

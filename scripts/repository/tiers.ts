@@ -114,7 +114,7 @@ export const beyondGate: readonly string[] = [
     'scripts/manual/pages',
   ]),
   ...listFiles('long', [
-    'commands/shared/evaluate/api/examine',
+    'whole-api/judge/examine',
     'commands/shared/explain/explain-run',
     'commands/library',
     'commands/replay/distance',

@@ -1,4 +1,4 @@
-import { examineApi } from './api/examine.ts';
+import { examineApi } from '../../../whole-api/judge/examine.ts';
 import type { NodeLog } from '../../../checkers/log-patterns.ts';
 import type { Plan, Results } from '../../../core/run/run.ts';
 import type { CheckContext, Checker } from '../../../core/verdict/checker.ts';

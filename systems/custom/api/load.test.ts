@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { rngOf } from '../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
-import { RequestSource } from '../../../workloads/api/requests.ts';
+import { RequestSource } from '../../../whole-api/requests/requests.ts';
 import type { ApiDefinition } from './definition.ts';
 import { loadApi } from './load.ts';
 

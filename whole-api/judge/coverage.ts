@@ -1,13 +1,8 @@
 // What a run of the workload `api` has exercised.
-import { learnNoise, listDifferences } from '../../../../checkers/api-answers.ts';
-import { type ApiDescription, isAccepted } from '../../../../core/api/description.ts';
-import {
-  type ScriptedRequest,
-  type Transcript,
-  listReferences,
-  listWrites,
-} from '../../../../core/api/script.ts';
-import { type RecordEntry, createUntried } from '../../../../core/verdict/obligations.ts';
+import { learnNoise, listDifferences } from '../answers.ts';
+import { type ApiDescription, isAccepted } from '../../core/api/description.ts';
+import { type ScriptedRequest, type Transcript, listReferences, listWrites } from '../script.ts';
+import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
 import type { TwinExamination } from './twin.ts';
 
 function listReads({ steps }: Transcript): ScriptedRequest[] {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createCustomSystem } from '../systems/custom/create-system.ts';
 import { redis } from '../systems/databases/roles.ts';
 import { planBundled } from '../commands/testing/plans.ts';
-import { adaptApiPlan } from './api-plan.ts';
+import { adaptApiPlan } from './plan.ts';
 
 function adapt(db: ReturnType<typeof redis>) {
   const roles = { db, web: { nodes: 1, command: 'shop' } };

@@ -1,12 +1,12 @@
 import { apiOps, apiWorkloadName } from '../core/api/description.ts';
 import type { Workload } from '../core/workload/workload.ts';
-import { none } from './generators/combinators.ts';
+import { none } from '../workloads/generators/combinators.ts';
 
 const summary = 'a restart, a replica or a crash does not change what the service answers';
 
 /**
- * Its requests depend on earlier answers, and its faults on its requests, so `runner/api/` sends them in
- * place of a generator. Its verdict needs further runs, so `commands/shared/evaluate/api/` replaces its checker.
+ * Its requests depend on earlier answers, and its faults on its requests, so `whole-api/perform/` sends them in
+ * place of a generator. Its verdict needs further runs, so `whole-api/judge/` replaces its checker.
  */
 export const api: Workload = {
   name: apiWorkloadName,

@@ -1,5 +1,5 @@
 // Performs the steps of the workload `api`, whether they are being generated or repeated.
-import { type Masks, isMasked, learnNoise, listDifferences } from '../../checkers/api-answers.ts';
+import { type Masks, isMasked, learnNoise, listDifferences } from '../answers.ts';
 import {
   type ApiAnswer,
   type ApiDriver,
@@ -18,12 +18,12 @@ import type {
   Survey,
   SurveyStep,
   Transcript,
-} from '../../core/api/script.ts';
-import { statusField } from '../../core/api/script.ts';
+} from '../script.ts';
+import { statusField } from '../script.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
-import type { RunContext } from '../run-context.ts';
+import type { RunContext } from '../../runner/run-context.ts';
 import { Requester } from './requester.ts';
 import { ClusterFailure, crashWithin, injectFault, waitForNodes } from './step-faults.ts';
 

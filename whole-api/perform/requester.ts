@@ -12,12 +12,12 @@ import {
   followReference,
   isReference,
   listReferences,
-} from '../../core/api/script.ts';
+} from '../script.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { Outcome } from '../../core/history/event.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
-import type { RunContext } from '../run-context.ts';
+import type { RunContext } from '../../runner/run-context.ts';
 
 const maxRecordedLength = 300;
 

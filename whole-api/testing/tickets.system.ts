@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type ApiDefinition, defineSystem } from '../../../../../index.ts';
+import { type ApiDefinition, defineSystem } from '../../index.ts';
 
 const directory = import.meta.dirname;
 

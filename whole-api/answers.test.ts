@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../core/json.ts';
-import { type Masks, learnNoise, listDifferences } from './api-answers.ts';
+import { type Masks, learnNoise, listDifferences } from './answers.ts';
 
 const accept = (body: Json) => ({ status: 200, body });
 

@@ -1,14 +1,14 @@
 // Injects the fault of one step while no request is in flight, or within one.
-import type { CrashStep, ScriptedFault } from '../../core/api/script.ts';
+import type { CrashStep, ScriptedFault } from '../script.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import { describeFault } from '../../core/faults/fault-spans.ts';
 import { type FaultEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { JsonObject } from '../../core/json.ts';
-import { createFaultLoop } from '../faults/fault-loop.ts';
-import { recoverWithRestarts } from '../faults/restarts.ts';
-import { withStartOrder } from '../faults/start-order.ts';
-import { getFaultLoopOptions } from '../phases/main-phase.ts';
-import type { RunContext } from '../run-context.ts';
+import { createFaultLoop } from '../../runner/faults/fault-loop.ts';
+import { recoverWithRestarts } from '../../runner/faults/restarts.ts';
+import { withStartOrder } from '../../runner/faults/start-order.ts';
+import { getFaultLoopOptions } from '../../runner/phases/main-phase.ts';
+import type { RunContext } from '../../runner/run-context.ts';
 
 /** The nodes cannot serve any further step. */
 export class ClusterFailure extends Error {}

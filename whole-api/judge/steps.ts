@@ -1,5 +1,5 @@
 // Simplifies and shrinks the steps that lead to a difference.
-import { isAccepted } from '../../../../core/api/description.ts';
+import { isAccepted } from '../../core/api/description.ts';
 import {
   type PauseStep,
   type ScriptedRequest,
@@ -7,8 +7,8 @@ import {
   type Transcript,
   listReferences,
   listWrites,
-} from '../../../../core/api/script.ts';
-import { ddmin } from '../../../../runner/shrink/ddmin.ts';
+} from '../script.ts';
+import { ddmin } from '../../runner/shrink/ddmin.ts';
 
 /** The steps before one of them. */
 export function listStepsBefore({ steps }: Transcript, id: number): readonly Step[] {

@@ -2,14 +2,14 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createSuiteDirectory } from '../../../../core/testing/temporary-directory.ts';
-import { campaign, defineSystem, run, trySystem } from '../../../../index.ts';
-import { findNamespaceSupport } from '../../../../worlds/local/network-mode.ts';
-import { whyMachineUnsupported } from '../../../../worlds/simulator/native/support.ts';
-import { defineTickets } from './testing/tickets.system.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { campaign, defineSystem, run, trySystem } from '../../index.ts';
+import { findNamespaceSupport } from '../../worlds/local/network-mode.ts';
+import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
+import { defineTickets } from '../testing/tickets.system.ts';
 
 const store = createSuiteDirectory();
-const directory = join(import.meta.dirname, 'testing');
+const directory = join(import.meta.dirname, '../testing');
 const description = join(directory, 'tickets.yaml');
 
 function simulate(system: ReturnType<typeof defineTickets>, nemesis: string, seed = 1) {

@@ -1,9 +1,9 @@
 // The phases of the workload `api`. Its steps heal each fault and read everything back, so they replace both
 // the main phase and the recovery check.
 import type { ApiDescription } from '../../core/api/description.ts';
-import { type Execution, collectExecution } from '../execution.ts';
-import { finishPhase, inapplicable, unfinished } from '../phases/outcomes.ts';
-import { type Recording, finishRecording } from '../phases/recording.ts';
+import { type Execution, collectExecution } from '../../runner/execution.ts';
+import { finishPhase, inapplicable, unfinished } from '../../runner/phases/outcomes.ts';
+import { type Recording, finishRecording } from '../../runner/phases/recording.ts';
 import { Rounds } from './rounds.ts';
 import { Sequence } from './sequence.ts';
 import { ClusterFailure } from './step-faults.ts';

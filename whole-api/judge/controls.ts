@@ -3,20 +3,20 @@ import { randomBytes } from 'node:crypto';
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Masks } from '../../../../checkers/api-answers.ts';
-import type { ApiScript, Step, Transcript } from '../../../../core/api/script.ts';
-import { worldTraits } from '../../../../core/cluster/world-traits.ts';
-import { isRootUser } from '../../../../core/host/platform.ts';
-import { messageOf } from '../../../../core/message-of.ts';
-import type { Plan } from '../../../../core/run/run.ts';
-import { withScript } from '../../../../runner/api/script-plan.ts';
-import { executeTest } from '../../../../runner/execute.ts';
-import type { Execution } from '../../../../runner/execution.ts';
-import { noSink } from '../../../../runner/recorder.ts';
-import { createTest } from '../../../../plan/create-test.ts';
-import type { Parts } from '../../../../plan/registry/parts.ts';
-import { renewParts } from '../../../../plan/registry/renew-parts.ts';
-import { loadWorld } from '../../../../plan/worlds/worlds.ts';
+import type { Masks } from '../answers.ts';
+import type { ApiScript, Step, Transcript } from '../script.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { isRootUser } from '../../core/host/platform.ts';
+import { messageOf } from '../../core/message-of.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { withScript } from '../script-plan.ts';
+import { executeTest } from '../../runner/execute.ts';
+import type { Execution } from '../../runner/execution.ts';
+import { noSink } from '../../runner/recorder.ts';
+import { createTest } from '../../plan/create-test.ts';
+import type { Parts } from '../../plan/registry/parts.ts';
+import { renewParts } from '../../plan/registry/renew-parts.ts';
+import { loadWorld } from '../../plan/worlds/worlds.ts';
 
 export interface ControlOptions extends Pick<ApiScript, 'settleMs'> {
   /** Is added to the run's seed. In the simulator, equal seeds and steps give equal answers. Default: 0. */

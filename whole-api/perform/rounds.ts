@@ -1,16 +1,11 @@
 // Generates the steps of a run. Each planned fault is a round: some writes, reads of what they may have
 // changed, the fault, and the same reads again.
 import type { ApiOperation, ApiRequest } from '../../core/api/description.ts';
-import {
-  type ScriptedFault,
-  type ScriptedRequest,
-  isCrash,
-  roundMs,
-} from '../../core/api/script.ts';
+import { type ScriptedFault, type ScriptedRequest, isCrash, roundMs } from '../script.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Rng, rngOf } from '../../core/math/rng.ts';
-import { RequestSource, type Send } from '../../workloads/api/requests.ts';
-import type { RunContext } from '../run-context.ts';
+import { RequestSource, type Send } from '../requests/requests.ts';
+import type { RunContext } from '../../runner/run-context.ts';
 import type { Sequence } from './sequence.ts';
 
 /** The accepted writes of a round. Short rounds keep the effect of each, and long ones reach deeper states. */

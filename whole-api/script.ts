@@ -1,7 +1,7 @@
 // A run of the workload `api` is a sequence of steps, which can be repeated on new processes and shrunk.
-import type { FaultAim, FaultTrigger } from '../faults/planned-fault.ts';
-import { type Json, isObject } from '../json.ts';
-import type { ApiAnswer, ApiRequest } from './description.ts';
+import type { FaultAim, FaultTrigger } from '../core/faults/planned-fault.ts';
+import { type Json, isObject } from '../core/json.ts';
+import type { ApiAnswer, ApiRequest } from '../core/api/description.ts';
 
 /** A request whose arguments may contain references. Its ID is unique in its run. */
 export interface ScriptedRequest extends ApiRequest {

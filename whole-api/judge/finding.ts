@@ -1,5 +1,5 @@
 // The words of a confirmed difference.
-import { type ApiAnswer, isAccepted } from '../../../../core/api/description.ts';
+import { type ApiAnswer, isAccepted } from '../../core/api/description.ts';
 import {
   type Difference,
   type ScriptedFault,
@@ -11,10 +11,10 @@ import {
   listReferences,
   listWrites,
   statusField,
-} from '../../../../core/api/script.ts';
-import type { Json } from '../../../../core/json.ts';
-import { maskExternalText } from '../../../../core/secrets/mask.ts';
-import { shorten } from '../../../../core/visible-text.ts';
+} from '../script.ts';
+import type { Json } from '../../core/json.ts';
+import { maskExternalText } from '../../core/secrets/mask.ts';
+import { shorten } from '../../core/visible-text.ts';
 
 export interface Finding {
   /** One sentence without a full stop. */

@@ -1,6 +1,6 @@
 // Examines the reads whose answers differed across a fault or on a replica. Such a difference is a
 // violation if it recurs on new processes, needs a write, and is absent if a pause replaces the fault.
-import { isWithin } from '../../../../checkers/api-answers.ts';
+import { isWithin } from '../answers.ts';
 import {
   type CompareStep,
   type Difference,
@@ -8,7 +8,7 @@ import {
   type Step,
   type Transcript,
   listWrites,
-} from '../../../../core/api/script.ts';
+} from '../script.ts';
 import type { Controls } from './controls.ts';
 import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './finding.ts';
 import {

@@ -1,13 +1,13 @@
 // Plans the workload `api`, whose faults come one at a time, between its requests or within one.
-import { isCrash, roundMs } from '../core/api/script.ts';
+import { isCrash, roundMs } from './script.ts';
 import { UsageError } from '../core/failure.ts';
 import { type Rng, rngOf } from '../core/math/rng.ts';
 import type { Plan, PlannedFault } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
 import { defaultEnvironment } from '../worlds/simulator/environment.ts';
 import type { NemesisChoice } from '../runner/faults/fault-plan.ts';
-import { removeExcludedFaults } from './excluded-faults.ts';
-import { type NemesisScope, isAllFaults, parseNemesis } from './nemesis-choice.ts';
+import { removeExcludedFaults } from '../plan/excluded-faults.ts';
+import { type NemesisScope, isAllFaults, parseNemesis } from '../plan/nemesis-choice.ts';
 
 /** The observer must see that a node was down, or the fault would seem to have had no effect. */
 const faultMs = 400;

@@ -1,14 +1,14 @@
 // Decides a run of the workload `api`. The run itself only suspects: whatever looks wrong is repeated on new
 // processes, told from noise, and shrunk.
-import { apiWorkloadName } from '../../../../core/api/description.ts';
-import type { Transcript } from '../../../../core/api/script.ts';
-import type { JsonObject } from '../../../../core/json.ts';
-import type { Plan, Results } from '../../../../core/run/run.ts';
-import type { RecordEntry } from '../../../../core/verdict/obligations.ts';
-import type { Verdict } from '../../../../core/verdict/verdict.ts';
-import { count, plural } from '../../../../reports/format.ts';
-import type { Execution } from '../../../../runner/execution.ts';
-import type { Parts } from '../../../../plan/registry/parts.ts';
+import { apiWorkloadName } from '../../core/api/description.ts';
+import type { Transcript } from '../script.ts';
+import type { JsonObject } from '../../core/json.ts';
+import type { Plan, Results } from '../../core/run/run.ts';
+import type { RecordEntry } from '../../core/verdict/obligations.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { count, plural } from '../../reports/format.ts';
+import type { Execution } from '../../runner/execution.ts';
+import type { Parts } from '../../plan/registry/parts.ts';
 import { examineReads } from './changed-reads.ts';
 import { Controls } from './controls.ts';
 import {
