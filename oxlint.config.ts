@@ -4,6 +4,7 @@ import { defineConfig } from 'oxlint';
 // control both.
 const outside = [
   'core/cluster/incarnation-start.ts',
+  'core/host/files.ts',
   'core/host/go-build.ts',
   'core/host/go-command.ts',
   'core/host/host-exchange.ts',
@@ -79,7 +80,23 @@ const platformFacts = [
   `TemplateLiteral[quasis.0.value.raw=${kernelPath}]`,
 ];
 
+// What can destroy a file or walk through a link, and so is called only by core/host/files.ts.
+const fsModule = String.raw`ImportDeclaration[source.value=/^(node:)?fs(\u002Fpromises)?$/]`;
+const fileChangers =
+  '/^(rm|rmdir|unlink|rename|cp|copyFile|writeFile|truncate|createWriteStream|promises)(Sync)?$/';
+const fileChanges = [
+  `${fsModule} [imported.name=${fileChangers}]`,
+  `${fsModule} :matches(ImportDefaultSpecifier, ImportNamespaceSpecifier)`,
+  String.raw`ImportExpression[source.value=/^(node:)?fs(\u002Fpromises)?$/]`,
+  "CallExpression[callee.name=/^(readdir|opendir)(Sync)?$/] Property[key.name='recursive']",
+  'CallExpression[callee.name=/^open(File|Sync)$/] > Literal[value=/^w[+]?$/]',
+];
+
 const hostAccess = [
+  ...fileChanges.map((selector) => ({
+    selector,
+    message: 'Use core/host/files.ts, which changes only what dtest created or the user named.',
+  })),
   ...platformFacts.map((selector) => ({
     selector,
     message: 'Ask core/host/platform.ts, so that a test can choose the platform.',
@@ -284,7 +301,7 @@ export default defineConfig({
     },
     {
       files: ['**/*.ts'],
-      excludeFiles: ['core/host/{platform,open-file}.ts', ...outsideProduct],
+      excludeFiles: ['core/host/{files,platform,open-file}.ts', ...outsideProduct],
       rules: { 'eslint-js/no-restricted-syntax': ['error', ...hostAccess, worldStart] },
     },
     {

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
-import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { createFileStream } from '../core/host/files.ts';
 import { demultiplex } from './demultiplex.ts';
 import { dataDir } from './node-config.ts';
 import { type PodSpec, dataVolumeName } from './node-containers.ts';
@@ -61,6 +61,6 @@ export async function exportVolumes(
   for (const [first] of Map.groupBy(volumes, ({ Name: name }) => name).values()) {
     const path = first?.Destination ?? dataDir;
     const file = join(directory, `${path.slice(1).replaceAll('/', '-')}.tar`);
-    await pipeline(await container.getArchive({ path }), limit, createWriteStream(file));
+    await pipeline(await container.getArchive({ path }), limit, createFileStream(file));
   }
 }

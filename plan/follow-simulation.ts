@@ -1,11 +1,11 @@
 // A simulated program may need minutes of real time to start, in which its virtual clock hardly moves.
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Node } from '../core/cluster/cluster.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import { maskSecrets } from '../core/secrets/mask.ts';
 import type { RunListener } from '../runner/test.ts';
 import { realClock } from '../worlds/shared/real-clock.ts';
+import { overwriteInside } from '../core/host/files.ts';
 
 const logIntervalMs = 2000;
 
@@ -49,11 +49,10 @@ export function followSimulation(directory: string): SimulationFollower {
 
 /** It is synchronous, so that it cannot overwrite the complete log that a run writes at its end. */
 function tryWriteLog(directory: string, node: NodeId, log: string): void {
-  const path = join(directory, 'nodes', node, 'node.log');
+  const path = join('nodes', node, 'node.log');
   try {
-    mkdirSync(dirname(path), { recursive: true });
     // The rest of an unfinished line may complete a secret.
-    writeFileSync(path, maskSecrets(log.slice(0, log.lastIndexOf('\n') + 1)));
+    overwriteInside(directory, path, maskSecrets(log.slice(0, log.lastIndexOf('\n') + 1)));
   } catch {
     // The verdict does not depend on it.
   }

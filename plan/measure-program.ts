@@ -7,7 +7,6 @@
 // load.
 import { apiWorkloadName } from '../core/api/description.ts';
 import { findExitAtStart } from '../core/cluster/incarnation.ts';
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cluster } from '../core/cluster/cluster.ts';
 import { messageOf } from '../core/failure.ts';
@@ -46,6 +45,7 @@ import type { Measurement } from './program-profile.ts';
 import { defaultLoad } from './swarm-profiles.ts';
 import { shouldMeasureSizes } from './value-sizes.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
+import { removeInside } from '../core/host/files.ts';
 
 /**
  * The upper limit of the time scale. A slower failover is more likely a bug than a design, and
@@ -193,7 +193,7 @@ async function measure(
     const { files, ...profile } = await explainInterruption(running, listener);
     const measurement = { ...profile, code: world.getCodeCoverage() };
     await rememberMeasurement(plan, { measurement, files });
-    await rm(logsPath, { recursive: true, force: true }).catch(() => undefined);
+    await removeInside(directory, 'nodes').catch(() => undefined);
     return measurement;
   } catch (error) {
     await follower.writeLogs();

@@ -2,13 +2,14 @@
 // A seed must give the same run with and without the cache, so any doubt is a miss.
 // cspell:ignore OLDPWD SHLVL
 import { hash } from 'node:crypto';
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { getCacheDirectory } from '../core/host/platform.ts';
 import type { Plan } from '../core/run/run.ts';
 import { readJson, tryWriteArtifacts } from '../results/run-directory.ts';
 import { readProcessorFeatures } from '../worlds/simulator/linux/processor.ts';
 import { packageRoot } from '../core/host/package-root.ts';
+import { listFiles } from '../core/host/files.ts';
 import type { Measurement } from './program-profile.ts';
 
 const entryFile = 'measurement.json';
@@ -78,9 +79,7 @@ function listOwnFiles(): string[] {
   return [
     join(packageRoot, 'package.json'),
     ...directories.flatMap((directory) =>
-      readdirSync(directory, { recursive: true, withFileTypes: true })
-        .filter((entry) => entry.isFile())
-        .map(({ parentPath, name }) => join(parentPath, name)),
+      listFiles(directory).map((path) => join(directory, path)),
     ),
   ];
 }

@@ -1,12 +1,20 @@
 import { existsSync } from 'node:fs';
-import { readdir, rename, rm, symlink } from 'node:fs/promises';
+import { readdir, symlink } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { createDraftInside, isLink, removeInside } from '../core/host/files.ts';
+import { UsageError } from '../core/failure.ts';
 
-/** Atomically points the `<store>/latest` link at a run directory. */
+/** Atomically points the `<store>/latest` link at a run directory. Rejects if that name is not a link. */
 export async function pointLatestAt(store: string, path: string): Promise<void> {
-  const temporary = join(store, `.latest-${crypto.randomUUID()}`);
-  await symlink(relative(store, path), temporary);
-  await rename(temporary, join(store, 'latest'));
+  const link = join(store, 'latest');
+  if (existsSync(link) && !isLink(link)) {
+    throw new UsageError(
+      `expected ${link} to be dtest's link to the newest result, but it is no link; move it, or choose another --store`,
+    );
+  }
+  using draft = createDraftInside(store);
+  await symlink(relative(store, path), draft.path);
+  draft.publish('latest');
 }
 
 /**
@@ -17,7 +25,8 @@ export async function repairLatest(store: string, files: readonly string[]): Pro
   const link = join(store, 'latest');
   if (existsSync(link)) return;
   const newest = await findNewestDirectory(store, files);
-  const repaired = newest === undefined ? rm(link, { force: true }) : pointLatestAt(store, newest);
+  const repaired =
+    newest === undefined ? removeInside(store, 'latest') : pointLatestAt(store, newest);
   // A read-only results directory is still usable without the link.
   await repaired.catch(() => undefined);
 }

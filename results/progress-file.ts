@@ -1,5 +1,5 @@
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removeInside } from '../core/host/files.ts';
 import { writeJson } from './run-directory.ts';
 
 /** Rewritten every second while a benchmark or campaign runs, and deleted when it ends. */
@@ -26,7 +26,7 @@ export function startProgressFile(directory: string, read: () => object): AsyncD
     async [Symbol.asyncDispose]() {
       clearInterval(timer);
       await writing;
-      await rm(path, { force: true });
+      await removeInside(directory, progressFile);
     },
   };
 }

@@ -1,10 +1,9 @@
-import { lstatSync } from 'node:fs';
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
-import { basename, dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { readJsonFile } from '../core/host/text-file.ts';
 import type { Artifact } from '../core/run/reporter.ts';
 import { messageOf } from '../core/message-of.ts';
 import { maskData } from '../core/secrets/mask.ts';
+import { findLinkAbove, removeInside, replaceInside, resolveInside } from '../core/host/files.ts';
 import { pointLatestAt } from './latest.ts';
 import { createTimestampedDirectory } from './timestamped-directory.ts';
 
@@ -42,7 +41,7 @@ export async function createRunDirectory(
 
 /** Writes a JSON file atomically. */
 export async function writeJson(path: string, value: unknown): Promise<void> {
-  await writeAtomically(path, jsonArtifact(path, value).content);
+  await replaceInside(dirname(path), basename(path), jsonArtifact(path, value).content);
 }
 
 /** Serializes a value as indented JSON and pairs it with an output path, without writing a file. */
@@ -65,10 +64,10 @@ export async function writeArtifacts(
   directory: Pick<RunDirectory, 'path'>,
   artifacts: readonly Artifact[],
 ): Promise<void> {
-  for (const artifact of artifacts) {
-    const path = resolveInside(directory.path, artifact.path);
-    await removeLinks(directory.path, dirname(path));
-    await writeAtomically(path, artifact.content);
+  for (const { path, content } of artifacts) {
+    const link = findLinkAbove(directory.path, path);
+    if (link !== undefined) await removeInside(directory.path, link);
+    await replaceInside(directory.path, path, content);
   }
 }
 
@@ -85,49 +84,6 @@ export async function tryWriteArtifacts(
     });
   }
   return errors;
-}
-
-/** Resolves a relative path within a directory. Throws if it points outside. */
-export function resolveInside(directory: string, path: string): string {
-  const target = resolve(directory, normalize(path));
-  const relativePath = relative(directory, target);
-  if (
-    path.includes('\0') ||
-    isAbsolute(path) ||
-    relativePath === '' ||
-    relativePath.split(sep)[0] === '..'
-  ) {
-    throw new Error(`expected a path inside ${directory}, got ${JSON.stringify(path)}`);
-  }
-  return target;
-}
-
-/** Removes the first symbolic link on the way from a directory down to one of its subdirectories. */
-async function removeLinks(directory: string, subdirectory: string): Promise<void> {
-  let path = directory;
-  for (const name of relative(directory, subdirectory).split(sep).filter(Boolean)) {
-    path = join(path, name);
-    if (isLink(path)) await rm(path, { force: true });
-  }
-}
-
-export function isLink(path: string): boolean {
-  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
-}
-
-async function writeAtomically(path: string, content: string | Uint8Array): Promise<void> {
-  await mkdir(dirname(path), { recursive: true });
-  const temporary = `${path}.tmp`;
-  try {
-    // Whatever has this name may be a link to another file.
-    await rm(temporary, { force: true });
-    await writeFile(temporary, content, { flag: 'wx' });
-    await rename(temporary, path);
-  } catch (error) {
-    // A partial file uses space that a nearly full disk may need for the next one.
-    await rm(temporary, { force: true });
-    throw error;
-  }
 }
 
 export function toRunDirectory(path: string): RunDirectory {

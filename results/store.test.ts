@@ -14,13 +14,13 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { OpEvent } from '../core/history/event.ts';
 import { eventually } from '../core/testing/eventually.ts';
+import { resolveInside } from '../core/host/files.ts';
 import { openJournal } from './journal.ts';
 import { pointLatestAt } from './latest.ts';
 import { textChunks } from './lines.ts';
 import {
   createRunDirectory,
   toRunDirectory,
-  resolveInside,
   planFile,
   writeArtifacts,
   writeJson,

@@ -1,4 +1,3 @@
-import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { createCheckProcess } from '../../commands/check/check-process.ts';
 import { describeGaps } from '../../commands/check/load-mapping.ts';
@@ -12,6 +11,7 @@ import { plural } from '../../reports/format.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 import { interruptible } from '../shared/interrupt.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
+import { createFile } from '../../core/host/files.ts';
 
 export interface WriteMappingOptions extends HistoryOptions {
   /** The file to create. Default: NAME.mapping.ts in the current directory. */
@@ -46,7 +46,7 @@ export async function writeMapping(
       exitCode: exitCodeOf('unknown', true),
     };
   }
-  await createFile(path, outcome.result);
+  createMappingFile(path, outcome.result);
   const gaps = findGaps(outcome.result);
   const lines = [
     `Wrote ${path} with ${gaps.length === 0 ? 'no gaps' : plural(gaps.length, 'gap')}.`,
@@ -60,9 +60,9 @@ export async function writeMapping(
   };
 }
 
-async function createFile(path: string, text: string): Promise<void> {
+function createMappingFile(path: string, text: string): void {
   try {
-    await writeFile(path, text, { flag: 'wx' });
+    createFile(path, text);
   } catch (cause) {
     throw new UsageError(
       (cause as NodeJS.ErrnoException).code === 'EEXIST'

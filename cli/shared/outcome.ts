@@ -2,7 +2,7 @@ import { maskData } from '../../core/secrets/mask.ts';
 import { escapeJson } from '../../reports/markup/terminal.ts';
 import type { Outcome } from '../../core/verdict/exit-codes.ts';
 import type { Notice } from './ci/github.ts';
-import type { FileContent } from './ci/output-files.ts';
+import type { FileContent } from '../../core/host/files.ts';
 
 /** A command's text output, JSON output and exit code. */
 export interface CommandOutcome {

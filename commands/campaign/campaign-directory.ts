@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
-import { readdir, truncate } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { splitLines } from '../../histories/formats/lines.ts';
 import { assertNotInUse } from '../shared/directory-owner.ts';
 import { type Journal, openJournal } from '../../results/journal.ts';
 import { textChunks } from '../../results/lines.ts';
-import { isLink, writeJson } from '../../results/run-directory.ts';
+import { writeJson } from '../../results/run-directory.ts';
 import { createTimestampedDirectory } from '../../results/timestamped-directory.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
@@ -13,6 +13,7 @@ import type { RegressionLine } from './bugs/regressions.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import type { ResultLine } from './result-line.ts';
 import { detectKind, isFile, rejectOtherKind, resultKinds } from '../../results/kinds.ts';
+import { isLink, truncateInside } from '../../core/host/files.ts';
 import { readCampaignPlan, toRegressionLine, toResultLine } from './read-campaign.ts';
 
 export const campaignFile = resultKinds.campaign.marker;
@@ -137,7 +138,7 @@ async function truncateTornLine(path: string): Promise<void> {
     if (end >= 0) wholeBytes = readBytes + Buffer.byteLength(chunk.slice(0, end + 1));
     readBytes += Buffer.byteLength(chunk);
   }
-  if (wholeBytes < readBytes) await truncate(path, wholeBytes);
+  if (wholeBytes < readBytes) await truncateInside(dirname(path), basename(path), wholeBytes);
 }
 
 /** Yields the parsed value of every line of a JSON Lines file. */

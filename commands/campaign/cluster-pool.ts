@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises';
 import { forEachConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
 import { apiWorkloadName } from '../../core/api/description.ts';
 import type { Plan } from '../../core/run/run.ts';
@@ -7,6 +6,7 @@ import { hasSeenNothing } from '../../whole-api/judge/examine.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { RunAborted, executeRun } from '../shared/runs/saved-run.ts';
 import { loadWorld } from '../../plan/worlds/worlds.ts';
+import { removeOwnDirectory } from '../../core/host/files.ts';
 import { type Digest, createHarnessErrorDigest, createDigest } from './digest.ts';
 import { type RunPool, createUnsaved } from './simulator-pool.ts';
 import type { SaveResult } from './thread.ts';
@@ -50,7 +50,7 @@ export function createClusterPool({ atOnce, store, campaign }: ClusterOptions): 
           onResult(job, ran.digest, performance.now() - startMs);
         runsByPlan.delete(plan);
         const { path } = ran.saved;
-        if (!wanted.delete(plan) && path !== null) await rm(path, { recursive: true, force: true });
+        if (!wanted.delete(plan) && path !== null) await removeOwnDirectory(path);
       }),
     save(plan) {
       wanted.add(plan);

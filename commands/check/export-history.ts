@@ -1,5 +1,6 @@
-import { rename, rm, stat, writeFile } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { UsageError, messageOf } from '../../core/failure.ts';
+import { createDraftOfNamedFile } from '../../core/host/files.ts';
 import { createCheckProcess } from './check-process.ts';
 import { type TaskOutcome, runTaskOnFile } from './run-task.ts';
 import { type HistoryOptions, createSettings } from './settings.ts';
@@ -39,15 +40,10 @@ async function writeAtomically(
   if ((await stat(path).catch(() => null))?.isDirectory() === true) {
     throw new UsageError(`expected --output to name a file, got the directory ${path}`);
   }
-  const temporaryPath = `${path}.tmp`;
-  await writeFile(temporaryPath, '').catch((cause: unknown) => {
+  using draft = await Promise.try(createDraftOfNamedFile, path).catch((cause: unknown) => {
     throw new UsageError(`expected to write ${path}, but could not: ${messageOf(cause)}`);
   });
-  try {
-    const outcome = await write(temporaryPath);
-    if ('result' in outcome) await rename(temporaryPath, path);
-    return outcome;
-  } finally {
-    await rm(temporaryPath, { force: true });
-  }
+  const outcome = await write(draft.path);
+  if ('result' in outcome) draft.replace();
+  return outcome;
 }

@@ -1,4 +1,3 @@
-import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { describeUnrecognized } from '../../histories/mapping/input-report.ts';
@@ -10,9 +9,10 @@ import { lookUp } from '../../core/collections/lookup.ts';
 import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
 import type { PlainSource } from '../../histories/check/history-source.ts';
 import { ensureOrdered } from '../../histories/check/in-order.ts';
+import { createFileStream } from '../../core/host/files.ts';
 
 /**
- * Writes a history in the format `form` to `path`, or to standard output without one, in bounded
+ * Writes a history in the format `form` to the new file `path`, or to standard output without one, in bounded
  * memory. Throws `UsageError` if part of the input is not recognized.
  */
 export async function writeHistory(
@@ -32,9 +32,7 @@ export async function writeHistory(
     onNote: (note) => void process.stderr.write(`note: ${escapeOutput(note)}\n`),
   });
   const text = Readable.from(formatChunks(events, writer));
-  await (path === undefined
-    ? writeToStandardOutput(text)
-    : pipeline(text, createWriteStream(path)));
+  await (path === undefined ? writeToStandardOutput(text) : pipeline(text, createFileStream(path)));
 }
 
 const minChunkLength = 1 << 16;

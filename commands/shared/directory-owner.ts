@@ -1,8 +1,9 @@
 // A result's directory names the process that is writing it, so that no other command deletes or continues it.
-import { lstat, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { lstat, readFile, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../core/failure.ts';
 import { checkOwner, ownerMark } from '../../worlds/shared/owner.ts';
+import { createFile, removeInside } from '../../core/host/files.ts';
 
 /** Exists while the owner writes the directory, and after it was killed. */
 export const ownerFile = '.owner';
@@ -17,8 +18,8 @@ const maxUntouchedMs = 60_000;
 export async function claimDirectory(directory: string): Promise<AsyncDisposable> {
   const path = join(directory, ownerFile);
   await assertNotInUse(directory);
-  await rm(path, { force: true });
-  await writeFile(path, ownerMark(), { flag: 'wx' }).catch((error: unknown) => {
+  await removeInside(directory, ownerFile);
+  await Promise.try(createFile, path, ownerMark()).catch((error: unknown) => {
     // A full disk shows when results are saved.
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw createInUseError(directory);
   });
@@ -27,7 +28,7 @@ export async function claimDirectory(directory: string): Promise<AsyncDisposable
   return {
     async [Symbol.asyncDispose]() {
       clearInterval(timer);
-      await rm(path, { force: true }).catch(() => undefined);
+      await removeInside(directory, ownerFile).catch(() => undefined);
     },
   };
 }

@@ -1,9 +1,9 @@
-import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { WorldName } from '../../core/cluster/cluster.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { toRunDirectory } from '../../results/run-directory.ts';
 import { createWorkDirectory } from '../../worlds/local/work-directory.ts';
+import { removeOwnDirectory } from '../../core/host/files.ts';
 
 /** Disposing of it removes the directory. */
 export interface WorkDirectory extends AsyncDisposable {
@@ -17,5 +17,5 @@ export async function openWorkDirectory(result: string, world: WorldName): Promi
     return { path: '', [Symbol.asyncDispose]: () => Promise.resolve() };
   const { name, timestamp } = toRunDirectory(result);
   const path = await createWorkDirectory(dirname(dirname(result)), `${name}-${timestamp}`);
-  return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
+  return { path, [Symbol.asyncDispose]: () => removeOwnDirectory(path) };
 }

@@ -1,11 +1,11 @@
 /* Turns changes into lines of the system file, and loads the file with them so that they can be tried. */
 import { randomUUID } from 'node:crypto';
-import { rm, writeFile } from 'node:fs/promises';
-import { dirname, extname, join, relative } from 'node:path';
+import { basename, dirname, extname, join, relative } from 'node:path';
 import { readTextFile } from '../../core/host/text-file.ts';
 import type { System } from '../../core/system/system.ts';
 import { noteEdit } from '../../systems/custom/import-file.ts';
 import { loadSystem } from '../../systems/custom/load.ts';
+import { createDraftOfNamedFile, createFile, removeInside } from '../../core/host/files.ts';
 import { editField } from './edit-field.ts';
 import { type Change, type FieldChange, type TryCheck, listApplicable } from './try-check.ts';
 
@@ -23,14 +23,14 @@ export async function loadChanged(
   if (source === null) return null;
   // Its imports and its `cwd` are relative to the directory of the file.
   const draft = join(dirname(file.path), `.dtest-try-${randomUUID()}${extname(file.path)}`);
+  await using cleanup = new AsyncDisposableStack();
   try {
-    await writeFile(draft, source);
+    createFile(draft, source);
+    cleanup.defer(() => removeInside(dirname(draft), basename(draft)));
     return { ...(await loadSystem(draft)), file };
   } catch {
     // The directory may be read-only, or the line may be part of an expression that it breaks.
     return null;
-  } finally {
-    await rm(draft, { force: true });
   }
 }
 
@@ -38,11 +38,11 @@ export async function loadChanged(
  * Gives the findings their `edit`, and writes the file if asked to. Of several findings about one
  * request, the last has the edit for all.
  */
-export async function proposeEdits(
+export function proposeEdits(
   { file }: System,
   findings: readonly TryCheck[],
   { shouldApply }: { readonly shouldApply: boolean },
-): Promise<readonly TryCheck[]> {
+): readonly TryCheck[] {
   if (file === undefined) return findings;
   const original = readTextFile(file.path);
   const groups = Map.groupBy(
@@ -66,7 +66,9 @@ export async function proposeEdits(
     if (isApplied) applied = changed;
   }
   if (applied !== original) {
-    await writeFile(file.path, applied);
+    using draft = createDraftOfNamedFile(file.path);
+    createFile(draft.path, applied);
+    draft.replace();
     noteEdit(file.path, applied);
   }
   return findings.map((finding) => edited.get(finding) ?? finding);

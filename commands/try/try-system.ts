@@ -1,10 +1,6 @@
 import { apiWorkloadName } from '../../core/api/description.ts';
-import { chmod, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import { isRootUser } from '../../core/host/platform.ts';
 import { formatRoles } from '../../core/system/roles.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { type Validity, mergeValidity } from '../../core/verdict/verdict.ts';
@@ -38,6 +34,7 @@ import { type TryCheck, getCheckValidity } from './try-check.ts';
 import { type TryFlags, tryOptions } from './options.ts';
 import { tryWithProposals } from './try-hypotheses.ts';
 import { assertUnmasked } from '../../plan/masked-settings.ts';
+import { createTemporaryWorkDirectory } from '../../worlds/local/work-directory.ts';
 
 /** The options of `trySystem`: the flags of `dtest try` in camel case, and progress callbacks. */
 export interface TryOptions extends TryFlags, ProgressOptions<string> {
@@ -132,42 +129,37 @@ async function tryInWorld(
   for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
   await buildWithProgress(system, world.name, onNote);
-  const workDir = await mkdtemp(join(tmpdir(), 'dtest-try-'));
-  try {
-    // Root may start a node as another user, who must be able to reach its directory.
-    if (isRootUser()) await chmod(workDir, 0o711);
-    const request = {
-      system,
-      world,
-      nodes,
-      settings,
-      flags,
-      timeoutMs,
-      workDir,
-      hasNoClient: hasNoClient(workloads, scenarios),
-      signal,
-      onProgress,
-      onNote,
-    };
-    const work = () => tryWithProposals({ ...request, changes: [] });
-    const tried = await (world.time === undefined ? work() : world.time.run(work));
-    const generated = await tryGeneratedRequests(request, tried, options.world !== 'auto');
-    const checks = [...tried.findings, ...generated];
-    const findings = await proposeEdits(system, checks, { shouldApply: options.apply });
-    const finalRoles = tried.system.traits?.roles;
-    return maskData({
-      ...common,
-      nodes: tried.nodes,
-      ...(finalRoles !== undefined && { roles: finalRoles }),
-      valid: mergeValidity(findings.map(getCheckValidity)),
-      world: world.name,
-      ...(worldFallback !== undefined && { worldFallback }),
-      findings,
-      logs: tried.logs,
-    });
-  } finally {
-    await rm(workDir, { recursive: true, force: true });
-  }
+  await using directory = await createTemporaryWorkDirectory('try');
+  const workDir = directory.path;
+  const request = {
+    system,
+    world,
+    nodes,
+    settings,
+    flags,
+    timeoutMs,
+    workDir,
+    hasNoClient: hasNoClient(workloads, scenarios),
+    signal,
+    onProgress,
+    onNote,
+  };
+  const work = () => tryWithProposals({ ...request, changes: [] });
+  const tried = await (world.time === undefined ? work() : world.time.run(work));
+  const generated = await tryGeneratedRequests(request, tried, options.world !== 'auto');
+  const checks = [...tried.findings, ...generated];
+  const findings = proposeEdits(system, checks, { shouldApply: options.apply });
+  const finalRoles = tried.system.traits?.roles;
+  return maskData({
+    ...common,
+    nodes: tried.nodes,
+    ...(finalRoles !== undefined && { roles: finalRoles }),
+    valid: mergeValidity(findings.map(getCheckValidity)),
+    world: world.name,
+    ...(worldFallback !== undefined && { worldFallback }),
+    findings,
+    logs: tried.logs,
+  });
 }
 
 function checkOpenItems({ file }: System): TryCheck[] {

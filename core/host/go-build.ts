@@ -1,21 +1,12 @@
 // Builds a system's Go package, and keeps the programs in dtest's cache.
 import { hash } from 'node:crypto';
-import {
-  linkSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-} from 'node:fs';
+import { linkSync, mkdirSync, readFileSync, readdirSync, statSync, utimesSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UsageError } from '../failure.ts';
 import { getCacheDirectory } from './platform.ts';
 import type { GoPackage } from '../system/system.ts';
 import { type Build, type GoOptions, buildBlocking, runGo } from './go-command.ts';
+import { createDraftInside, removeInsideSync } from './files.ts';
 
 export interface GoToolchain {
   /** Such as `go1.26.3`. */
@@ -59,9 +50,10 @@ const maxUnusedMs = 7 * 24 * 3600 * 1000;
 /** Removes the directories that a moved project or an upgrade has left, and the old builds of one that is in use. */
 function pruneCache(inUse: string): void {
   for (const directory of [inUse, dirname(inUse)]) {
-    for (const path of readdirSync(directory).map((name) => join(directory, name))) {
-      const usedMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
-      if (Date.now() - usedMs > maxUnusedMs) rmSync(path, { recursive: true, force: true });
+    for (const name of readdirSync(directory)) {
+      const usedMs =
+        statSync(join(directory, name), { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
+      if (Date.now() - usedMs > maxUnusedMs) removeInsideSync(directory, name);
     }
   }
 }
@@ -74,27 +66,20 @@ export function* buildGoProgram(source: GoPackage, options: GoOptions = {}): Bui
       usedMs: statSync(join(cache, name), { throwIfNoEntry: false })?.mtimeMs ?? 0,
     }))
     .sort((one, other) => other.usedMs - one.usedMs);
-  const scratch = mkdtempSync(join(cache, '.build-'));
-  try {
-    const output = join(scratch, 'program');
-    // Go does not link again if the output is up to date, and otherwise replaces it.
-    const latest = builds.find(({ name }) => !name.startsWith('.'));
-    if (latest !== undefined) linkSync(join(cache, latest.name), output);
-    yield [source, { ...options, flags: [...(options.flags ?? []), '-o', output] }];
-    const content = readFileSync(output);
-    if (content.toString('latin1', 0, 7) === '!<arch>')
-      throw new UsageError(
-        `expected \`go\` to name a main package, got the library ${source.path}`,
-      );
-    const sha256 = hash('sha256', content);
-    const path = join(cache, sha256.slice(0, 16));
-    renameSync(output, path);
-    utimesSync(path, new Date(), new Date());
-    pruneCache(cache);
-    return { path, sha256 };
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  using draft = createDraftInside(cache);
+  const output = draft.path;
+  // Go does not link again if the output is up to date, and otherwise replaces it.
+  const latest = builds.find(({ name }) => !name.startsWith('.'));
+  if (latest !== undefined) linkSync(join(cache, latest.name), output);
+  yield [source, { ...options, flags: [...(options.flags ?? []), '-o', output] }];
+  const content = readFileSync(output);
+  if (content.toString('latin1', 0, 7) === '!<arch>')
+    throw new UsageError(`expected \`go\` to name a main package, got the library ${source.path}`);
+  const sha256 = hash('sha256', content);
+  const path = draft.publish(sha256.slice(0, 16));
+  utimesSync(path, new Date(), new Date());
+  pruneCache(cache);
+  return { path, sha256 };
 }
 
 const ordinaryBuilds = new WeakMap<GoPackage, BuiltProgram>();

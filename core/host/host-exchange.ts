@@ -3,9 +3,10 @@
 // The Mac runs a command until it needs the simulator, and the container then runs it again from its
 // start. The container has no Git, no Go and no canvas, and sees other inode numbers. So it gets the
 // answers that the Mac has found, and leaves the work that only the Mac can do until it has ended.
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { getOs } from './platform.ts';
+import { overwriteInside } from './files.ts';
 
 /** Names the directory. It is set only in the container. */
 export const exchangeVariable = 'DTEST_HOST_EXCHANGE';
@@ -67,7 +68,7 @@ export function tellHost(note: NoteForHost): void {
 }
 
 export function writeAnswers(directory: string): void {
-  writeFileSync(join(directory, answersFile), JSON.stringify([...getAnswers()]));
+  overwriteInside(directory, answersFile, JSON.stringify([...getAnswers()]));
 }
 
 /** Returns each note once. A container that was killed may have left half a line, which is ignored. */

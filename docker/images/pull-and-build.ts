@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
-import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { messageOf } from '../../core/message-of.ts';
 import { readProxyArguments } from '../client-config.ts';
 import { engineHost } from '../endpoint.ts';
@@ -10,6 +10,7 @@ import { type EngineEvent, createTranscript } from './events.ts';
 import { type Credentials, findLogin } from './login.ts';
 import type { ContextFile } from './tags.ts';
 import { runAfterExit } from '../../core/host/watchdog.ts';
+import { createCopy, overwriteInside } from '../../core/host/files.ts';
 
 /**
  * The maximum time without output. apt-get in a build step can be quiet for a long time. The engine
@@ -49,29 +50,23 @@ export async function imageId(docker: Docker, reference: string): Promise<string
 
 /** Builds an image. Rejects with the tail of the output if a step fails. */
 export async function buildImage(docker: Docker, build: Build): Promise<void> {
-  const context = await mkdtemp(join(tmpdir(), 'dtest-build-'));
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'dtest-build-'));
+  const context = directory.path;
   using _ = runAfterExit(['rm', '-rf', context]);
-  try {
-    await writeFile(join(context, 'Dockerfile'), build.recipe);
-    for (const { path, content } of build.files) {
-      await mkdir(dirname(join(context, path)), { recursive: true });
-      await writeFile(join(context, path), content);
-    }
-    for (const [path, from] of Object.entries(build.copies ?? {})) {
-      await copyFile(from, join(context, path));
-    }
-    // Without forcerm a failed step leaves its container behind.
-    const options = {
-      t: build.tag,
-      forcerm: true,
-      buildargs: { ...readProxyArguments(engineHost()), BASE: build.base, ...build.arguments },
-      labels: { [imageLabel]: /([^/:]+)(?::[^/]*)?$/.exec(build.tag)?.[1] ?? '' },
-    };
-    const stream = await docker.buildImage({ context, src: ['.'] }, options);
-    await follow(docker, stream, `building ${build.tag}`);
-  } finally {
-    await rm(context, { recursive: true, force: true });
+  overwriteInside(context, 'Dockerfile', build.recipe);
+  for (const { path, content } of build.files) overwriteInside(context, path, content);
+  for (const [path, from] of Object.entries(build.copies ?? {})) {
+    await createCopy(from, join(context, path));
   }
+  // Without forcerm a failed step leaves its container behind.
+  const options = {
+    t: build.tag,
+    forcerm: true,
+    buildargs: { ...readProxyArguments(engineHost()), BASE: build.base, ...build.arguments },
+    labels: { [imageLabel]: /([^/:]+)(?::[^/]*)?$/.exec(build.tag)?.[1] ?? '' },
+  };
+  const stream = await docker.buildImage({ context, src: ['.'] }, options);
+  await follow(docker, stream, `building ${build.tag}`);
 }
 
 /** Pulls an image with the user's login, by default for the daemon's platform. */

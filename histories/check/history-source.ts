@@ -4,14 +4,13 @@ import {
   closeSync,
   constants,
   createReadStream,
-  createWriteStream,
   existsSync,
   openSync,
   readSync,
   readdirSync,
   statSync,
 } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -20,6 +19,7 @@ import { historyFile } from '../../results/run-directory.ts';
 import { isRoundDirectory, roundHistory } from '../../results/op-log/round-history.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { rejectOtherKind } from '../../results/kinds.ts';
+import { createFileStream } from '../../core/host/files.ts';
 
 /** The display name of `-`. */
 export const standardInput = 'standard input';
@@ -189,13 +189,13 @@ async function copyToTemporaryFile(
   signal: AbortSignal | undefined,
   encoding?: 'gzip',
 ): Promise<HistorySource> {
-  const directory = await mkdtemp(join(tmpdir(), 'dtest-history-'));
-  const remove = (): Promise<void> => rm(directory, { recursive: true, force: true });
-  const path = join(directory, 'history');
+  const directory = await mkdtempDisposable(join(tmpdir(), 'dtest-history-'));
+  const remove = (): Promise<void> => directory.remove();
+  const path = join(directory.path, 'history');
   try {
     const { pipeline } = await import('node:stream/promises');
     const decompressors = encoding === 'gzip' ? [(await import('node:zlib')).createGunzip()] : [];
-    await pipeline([from, ...decompressors, createWriteStream(path)], { signal });
+    await pipeline([from, ...decompressors, createFileStream(path)], { signal });
     if (encoding === undefined && isGzip(path)) {
       const decompressed = await copyToTemporaryFile(name, createReadStream(path), signal, 'gzip');
       await remove();

@@ -24,12 +24,12 @@ import type { ApiItem, Field } from './public-api.ts';
 const sections: readonly (readonly [title: string, paths: RegExp])[] = [
   [
     'Running tests',
-    /^(api\/(run|replay|shrink|try)\/|api\/plan\/(?!define-config)|api\/progress|runner\/|core\/run\/run)/,
+    /^(commands\/(run|replay|shrink|try|shared\/runs)\/|plan\/(?!define-config|\w+\/)|plan\/options\/progress|runner\/|core\/run\/run)/,
   ],
-  ['Checking histories', /^(api\/(check\/|record)|histories\/|core\/verdict\/verdict)/],
-  ['Exploring applications', /^(explore|reports\/exploration)\/|core\/.*statement/],
-  ['Campaigns', /^(reports\/)?campaign\//],
-  ['Benchmarks', /^(benchmark|reports\/comparison)\//],
+  ['Checking histories', /^(commands\/check\/|histories\/|core\/verdict\/verdict)/],
+  ['Exploring applications', /^(commands\/explore|reports\/exploration)\/|core\/.*statement/],
+  ['Campaigns', /^(commands|reports)\/campaign\//],
+  ['Benchmarks', /^(commands\/bench|reports\/comparison)\//],
   ['Defining faults', /nemesis|faults\/|cluster\.ts|real-node/],
   ['Defining a system', /^systems\/|definite-failure/],
   ['Defining workloads, checkers and models', /workload|models\/|checker|core\/history\//],

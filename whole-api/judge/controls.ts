@@ -1,12 +1,8 @@
 // Repeats steps of a run on new processes. The verdict of the workload `api` rests on these control runs.
 import { randomBytes } from 'node:crypto';
-import { chmod, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Masks } from '../answers.ts';
 import type { ApiScript, Step, Transcript } from '../script.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
-import { isRootUser } from '../../core/host/platform.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { withScript } from '../script-plan.ts';
@@ -17,6 +13,7 @@ import { createTest } from '../../plan/create-test.ts';
 import type { Parts } from '../../plan/registry/parts.ts';
 import { renewParts } from '../../plan/registry/renew-parts.ts';
 import { loadWorld } from '../../plan/worlds/worlds.ts';
+import { createTemporaryWorkDirectory } from '../../worlds/local/work-directory.ts';
 
 export interface ControlOptions extends Pick<ApiScript, 'settleMs'> {
   /** Is added to the run's seed. In the simulator, equal seeds and steps give equal answers. Default: 0. */
@@ -91,13 +88,8 @@ export async function executeUnsaved(
     const test = createTest(request, { runId: 'simulated', workDir: '' });
     return world.time.run(() => executeTest(test, noSink, { signal }));
   }
-  const workDir = await mkdtemp(join(tmpdir(), 'dtest-api-'));
-  try {
-    // Root may start a node as another user, who must be able to reach its directory.
-    if (isRootUser()) await chmod(workDir, 0o711);
-    const test = createTest(request, { runId: `api-${randomBytes(4).toString('hex')}`, workDir });
-    return await executeTest(test, noSink, { signal });
-  } finally {
-    await rm(workDir, { recursive: true, force: true });
-  }
+  await using directory = await createTemporaryWorkDirectory('api');
+  const workDir = directory.path;
+  const test = createTest(request, { runId: `api-${randomBytes(4).toString('hex')}`, workDir });
+  return await executeTest(test, noSink, { signal });
 }

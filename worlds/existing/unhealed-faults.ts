@@ -1,8 +1,9 @@
-import { readFile, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { readFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Fault } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { ensureStateDirectory } from '../local/state-directory.ts';
+import { removeInside, replaceInside } from '../../core/host/files.ts';
 
 /** The faults that are active in an existing cluster. */
 export interface UnhealedFaults {
@@ -51,11 +52,8 @@ export async function readFaultRecords(stateDir: string): Promise<readonly Fault
 
 /** Writes the record atomically, or removes it if no fault is left. */
 export async function saveFaultRecord(stateDir: string, record: FaultRecord): Promise<void> {
-  const path = join(await ensureStateDirectory(stateDir, recordsDirectory), `${record.runId}.json`);
-  if (describeFaults(record) === '') {
-    await rm(path, { force: true });
-    return;
-  }
-  await writeFile(`${path}.new`, JSON.stringify(record));
-  await rename(`${path}.new`, path);
+  const directory = await ensureStateDirectory(stateDir, recordsDirectory);
+  const name = `${record.runId}.json`;
+  if (describeFaults(record) === '') await removeInside(directory, name);
+  else await replaceInside(directory, name, JSON.stringify(record));
 }

@@ -1,4 +1,4 @@
-import { mkdtemp, writeFile } from 'node:fs/promises';
+import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -6,6 +6,7 @@ import { createBalancerNode } from '../../core/cluster/balancer-node.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { LoadBalancer } from '../../core/system/load-balancer.ts';
 import { loopback, reservePorts, waitUntilListening } from '../local/ports.ts';
+import { createFile } from '../../core/host/files.ts';
 import { type BalancerProgram, formatAddress } from './programs.ts';
 
 /**
@@ -67,7 +68,7 @@ export async function openExternalBalancer(
 
 async function start({ command, signal }: BalancerProgram, config: string) {
   const cwd = await mkdtemp(join(tmpdir(), 'dtest-balancer-'));
-  await writeFile(join(cwd, 'balancer.conf'), config);
+  createFile(join(cwd, 'balancer.conf'), config);
   // Detached, so that it still serves the final reads after Ctrl-C.
   const options = { cwd, detached: true, reject: false } as const;
   const shell = execa('sh', ['-c', supervisor, 'sh', cwd, signal, ...command], options);

@@ -1,5 +1,3 @@
-import { writeFileSync } from 'node:fs';
-import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Exchange } from '../../core/system/exchange.ts';
@@ -10,9 +8,10 @@ import type { DataExport } from '../../core/cluster/real-node.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import type { NodeConfig } from '../../core/system/system.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
+import { listFiles, overwriteInside, replaceInside } from '../../core/host/files.ts';
 import type { ClusterNetwork } from './cluster-network.ts';
 import { createCpuControl } from './cpu-control.ts';
-import { includesData, listFiles, moveFiles } from './data-files.ts';
+import { includesData, moveFiles } from './data-files.ts';
 import { createDutyCycle } from './duty-cycle.ts';
 import { addFaultControls, faultEnvironment, needsClockLibrary } from './fault-controls.ts';
 import { faketimeSurvey } from './faketime.ts';
@@ -59,7 +58,7 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
   };
   const clockLibrary = join(root, clockLibraryFile);
   const hasClockLibrary = needsClockLibrary(options, canSetWallClocks);
-  if (hasClockLibrary) writeFileSync(clockLibrary, buildClockLibrary());
+  if (hasClockLibrary) overwriteInside(root, clockLibraryFile, buildClockLibrary());
   const tryWallClock = async (): Promise<void> => {
     await assertReachable();
     if (hasClockLibrary) await assertClockLibraryLoads(root);
@@ -78,20 +77,22 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
   };
   const place = configFor(id, root, context);
   const createdMs = Date.now();
-  const listWritten = async (): Promise<readonly string[]> =>
+  const listWritten = (): readonly string[] =>
     options.system.launch.copiesDirectory === true
       ? listWrittenFiles(getWorkingCopy(root), createdMs)
       : [];
-  const storesData = async (): Promise<boolean> =>
-    includesData([...(await listFiles(dataDirOf(root))), ...(await listWritten())], options, place);
+  const storesData = (): Promise<boolean> =>
+    Promise.try(() =>
+      includesData([...listFiles(dataDirOf(root)), ...listWritten()], options, place),
+    );
   const exportData: DataExport['exportData'] = async (directory, maxBytes) => {
-    const stored = (await listFiles(dataDirOf(root))).map(
+    const stored = listFiles(dataDirOf(root)).map(
       (path) => [join(dataDirOf(root), path), join(directory, path)] as const,
     );
-    const written = (await listWritten()).map(
+    const written = listWritten().map(
       (path) => [join(getWorkingCopy(root), path), join(directory, 'cwd', path)] as const,
     );
-    await moveFiles([...stored, ...written], maxBytes);
+    await moveFiles(root, [...stored, ...written], maxBytes);
   };
   const exec = (command: readonly string[], signal: AbortSignal): Promise<string> => {
     const { launch } = options.system;
@@ -113,11 +114,7 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
     place,
     isAwake,
     throttle: createLocalThrottle(mark, id, pids),
-    async put(name, content) {
-      const path = join(root, name);
-      await writeFile(`${path}.draft`, content);
-      await rename(`${path}.draft`, path);
-    },
+    put: (name, content) => replaceInside(root, name, content),
   });
 }
 

@@ -1,7 +1,8 @@
-import { copyFile, mkdir, readdir, rename, stat } from 'node:fs/promises';
-import { dirname, join, matchesGlob, relative } from 'node:path';
+import { stat } from 'node:fs/promises';
+import { matchesGlob, relative } from 'node:path';
 import type { NodeConfig, System } from '../../core/system/system.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
+import { moveFromInside } from '../../core/host/files.ts';
 
 const bookkeeping = /(?:^|[/.])(?:pid|lock)$/i;
 
@@ -27,25 +28,15 @@ export function includesData(
   );
 }
 
-/** Lists the regular files under a directory, relative to it. */
-export async function listFiles(directory: string): Promise<readonly string[]> {
-  const entries = await readdir(directory, { recursive: true, withFileTypes: true });
-  return entries
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => relative(directory, join(parentPath, name)));
-}
-
-/** Moves files, given by their source and target paths. Rejects if they exceed `maxBytes` in all. */
+/** Moves files out of a node's directory, given by their source and target paths. Rejects if they exceed `maxBytes` in all. */
 export async function moveFiles(
+  directory: string,
   files: readonly (readonly [source: string, target: string])[],
   maxBytes: number,
 ): Promise<void> {
   let bytes = 0;
   for (const [source] of files) bytes += (await stat(source)).size;
   if (bytes > maxBytes) throw new Error(`it is larger than ${maxBytes / 1e6} MB`);
-  for (const [source, target] of files) {
-    await mkdir(dirname(target), { recursive: true });
-    // The target may be on another file system.
-    await rename(source, target).catch(() => copyFile(source, target));
-  }
+  for (const [source, target] of files)
+    await moveFromInside(directory, relative(directory, source), target);
 }

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { globSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isLinux } from '../../core/host/platform.ts';
@@ -21,14 +21,14 @@ export async function inspectLocal(): Promise<{
   readonly disks: MechanismSupport;
   readonly clocks: MechanismSupport;
 }> {
-  const directory = await mkdtemp(join(tmpdir(), 'dtest-doctor-'));
+  await using scratch = await mkdtempDisposable(join(tmpdir(), 'dtest-doctor-'));
+  const directory = scratch.path;
   const { noVolume } = await openData(
     directory,
     randomUUID(),
     explainNoVolumes({ changed: ['disk'] }),
   );
   unmountVolume(directory);
-  await rm(directory, { recursive: true });
   const hasLibrary = globSync(faketimeLibrary.replace('$LIB', '{lib,lib64,lib/*}')).length > 0;
   return {
     namespaces: findNamespaceSupport().problem ?? null,

@@ -1,5 +1,5 @@
-import { mkdir, stat, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster/cluster.ts';
 import type { Exchange, ExchangeMember } from '../../core/system/exchange.ts';
@@ -9,6 +9,7 @@ import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { StartKind } from '../../core/cluster/incarnation-start.ts';
 import { type NodeProcess, spawnNodeProcess } from './node-process.ts';
 import type { ErasedLogs } from '../shared/erased-logs.ts';
+import { overwriteInside } from '../../core/host/files.ts';
 import { readFileLogs } from './file-logs.ts';
 import type { IncarnationLog } from './incarnation-log.ts';
 import { waitForSockets } from './listening-ports.ts';
@@ -121,7 +122,8 @@ async function startWithRetries(
   const { command, environment, files } = options.getProgram(kind);
   await previous?.waitUntilReaped();
   await records.erasedLogs.copyFiles();
-  await writeFiles(dataDirOf(directory), files);
+  for (const [name, content] of Object.entries(files))
+    overwriteInside(directory, join(dataDirOf('.'), name), content);
   for (let attempt = 1; ; attempt++) {
     await options.refreshPorts?.();
     await waitUntilFree(listens, id);
@@ -231,16 +233,5 @@ async function waitForStart(
     throw error;
   } finally {
     abort.abort();
-  }
-}
-
-async function writeFiles(
-  directory: string,
-  files: Readonly<Record<string, string>>,
-): Promise<void> {
-  for (const [name, content] of Object.entries(files)) {
-    const path = join(directory, name);
-    await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, content);
   }
 }

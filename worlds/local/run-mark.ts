@@ -1,7 +1,8 @@
-import { lstat, mkdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { isLinux, procPath } from '../../core/host/platform.ts';
+import { createFile, removeOwnDirectory } from '../../core/host/files.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 
 const variable = 'DTEST_RUN';
@@ -46,7 +47,7 @@ async function readWithPs(): Promise<ReadonlyMap<number, readonly string[]>> {
 /** Creates a directory with a marker file that identifies its run. */
 export async function createMarkedDirectory(path: string, mark: string): Promise<void> {
   await mkdir(path);
-  await writeFile(join(path, markFile), mark);
+  createFile(join(path, markFile), mark);
 }
 
 /**
@@ -60,6 +61,6 @@ export async function removeMarkedDirectory(path: string, mark: string): Promise
     ? (await readlink(path)).includes(mark)
     : (await readFile(join(path, markFile), 'utf8').catch(() => null)) === mark;
   if (!isMarked) return false;
-  await rm(path, { recursive: true, force: true });
+  await removeOwnDirectory(path);
   return true;
 }

@@ -1,7 +1,13 @@
-import { link, readFile, readdir, rename, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { link, readFile, readdir } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { isObject } from '../../core/json.ts';
 import { messageOf } from '../../core/message-of.ts';
+import {
+  createDraftInside,
+  createFile,
+  removeInside,
+  replaceInside,
+} from '../../core/host/files.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 import { ensureStateDirectory } from './state-directory.ts';
 
@@ -69,7 +75,7 @@ export async function isAlive({ pid, startedAt }: RecordedProcess): Promise<bool
 }
 
 export async function removeRunFile(path: string): Promise<void> {
-  await Promise.all([rm(path, { force: true }), rm(draftPath(path), { force: true })]);
+  await removeInside(dirname(path), basename(path));
 }
 
 /** A record, or the reason why its file is unreadable. */
@@ -121,32 +127,28 @@ function isRecordedProcess(value: unknown): value is RecordedProcess {
   return Number.isSafeInteger(pid) && (pid as number) > 1 && typeof startedAt === 'string';
 }
 
+const ownerOnly = { mode: 0o600 };
+
 /** Fails rather than overwrite the record of another run. */
 async function writeFirst(path: string, record: RunRecord): Promise<void> {
-  await writeDraft(path, record);
+  using draft = createDraftInside(dirname(path));
+  createFile(draft.path, formatRecord(record), ownerOnly);
   try {
-    await link(draftPath(path), path);
+    await link(draft.path, path);
   } catch (cause) {
     throw new Error(
       `expected no other run to be called ${record.runId}, but ${path} cannot be made; clean up ` +
         'first (dtest clean), or choose another name',
       { cause },
     );
-  } finally {
-    await rm(draftPath(path), { force: true });
   }
 }
 
 /** Replaces the record atomically. */
-async function writeAtomically(path: string, record: RunRecord): Promise<void> {
-  await writeDraft(path, record);
-  await rename(draftPath(path), path);
+function writeAtomically(path: string, record: RunRecord): Promise<void> {
+  return replaceInside(dirname(path), basename(path), formatRecord(record), ownerOnly);
 }
 
-async function writeDraft(path: string, record: RunRecord): Promise<void> {
-  await writeFile(draftPath(path), `${JSON.stringify(record, null, 2)}\n`, { mode: 0o600 });
-}
-
-function draftPath(path: string): string {
-  return `${path}.draft`;
+function formatRecord(record: RunRecord): string {
+  return `${JSON.stringify(record, null, 2)}\n`;
 }

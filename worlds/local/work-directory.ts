@@ -1,9 +1,12 @@
 // The nodes' files, their raw logs and their copies of the project are not masked. They therefore lie beside
 // the results directory and not in it: CI uploads that directory also after dtest was killed.
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir, rm, rmdir, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtempDisposable, readdir } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { addPublicTexts } from '../../core/secrets/mask.ts';
+import { createFile, removeIfEmpty, removeInside } from '../../core/host/files.ts';
+import { isRootUser } from '../../core/host/platform.ts';
 import { findTemporaryRoot } from './temporary-root.ts';
 
 export const workDirectoryPrefix = '.dtest-work-';
@@ -24,14 +27,24 @@ export async function createWorkDirectory(store: string, label: string): Promise
     create(join(findTemporaryRoot(), `${name}-${randomBytes(2).toString('hex')}`)),
   );
   addPublicTexts([path]);
-  await writeFile(join(path, ignoreFile), '*\n');
+  createFile(join(path, ignoreFile), '*\n');
   return path;
+}
+
+/** Creates the work directory of a cluster that has no result. Disposing of it removes it. */
+export async function createTemporaryWorkDirectory(
+  label: string,
+): Promise<AsyncDisposable & { readonly path: string }> {
+  const directory = await mkdtempDisposable(join(tmpdir(), `dtest-${label}-`));
+  // Root may start a node as another user, who must be able to reach its directory.
+  if (isRootUser()) await chmod(directory.path, 0o711);
+  return directory;
 }
 
 /** Removes a work directory in which no node has left anything. */
 export async function removeEmptyWorkDirectory(path: string): Promise<void> {
   const names = await readdir(path).catch(() => null);
   const isOwn = basename(path).startsWith(workDirectoryPrefix);
-  if (isOwn && names?.join() === ignoreFile) await rm(join(path, ignoreFile), { force: true });
-  await rmdir(path).catch(() => undefined);
+  if (isOwn && names?.join() === ignoreFile) await removeInside(path, ignoreFile);
+  await removeIfEmpty(path);
 }

@@ -27,6 +27,6 @@ it('copies a project without its runs, and tells what a node wrote', async () =>
   expect(readdirSync(copy)).toEqual(['a.js', 'node_modules', 'state', 'store']);
   expect(readdirSync(join(copy, 'store'), { recursive: true })).toEqual(['c.go', 'rw']);
   writeFileSync(join(copy, 'state'), 'new');
-  expect(await listWrittenFiles(copy, 2000)).toEqual(['state']);
+  expect(listWrittenFiles(copy, 2000)).toEqual(['state']);
   expect(readFileSync(join(source, 'state'), 'utf8')).toBe('old');
 });

@@ -1,10 +1,10 @@
 /* Gives a node its own copy of a directory, so that what it writes to relative paths stays private. */
-// cspell:ignore FICLONE pycache dylib pyvenv
-import { constants, existsSync } from 'node:fs';
-import { copyFile, mkdir, readdir, stat, symlink, utimes } from 'node:fs/promises';
+// cspell:ignore pycache dylib pyvenv
+import { constants, existsSync, statSync } from 'node:fs';
+import { mkdir, readdir, stat, symlink, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { containsPath } from '../../core/host/contains-path.ts';
-import { listFiles } from './data-files.ts';
+import { createCopy, listFiles } from '../../core/host/files.ts';
 import { workDirectoryPrefix } from './work-directory.ts';
 
 const maxBytes = 500_000_000;
@@ -48,17 +48,12 @@ export async function createWorkingCopy(source: string, target: string): Promise
 }
 
 /** Lists the files of a copy that were written after a time, relative to it. */
-export async function listWrittenFiles(copy: string, sinceMs: number): Promise<readonly string[]> {
-  const paths = (await listFiles(copy)).filter((path) => !/\.(?:pyc|class)$/.test(path));
-  const times = await Promise.all(
-    paths.map((path) =>
-      stat(join(copy, path)).then(
-        ({ mtimeMs }) => mtimeMs,
-        () => 0,
-      ),
-    ),
-  );
-  return paths.filter((_, at) => (times[at] ?? 0) > sinceMs);
+export function listWrittenFiles(copy: string, sinceMs: number): readonly string[] {
+  return listFiles(copy)
+    .filter((path) => !/\.(?:pyc|class)$/.test(path))
+    .filter(
+      (path) => (statSync(join(copy, path), { throwIfNoEntry: false })?.mtimeMs ?? 0) > sinceMs,
+    );
 }
 
 function holdsDependencies(path: string, name: string): boolean {
@@ -79,7 +74,7 @@ async function copyOrLink(path: string, copy: string): Promise<number> {
     await symlink(path, copy);
     return 0;
   }
-  await copyFile(path, copy, constants.COPYFILE_FICLONE);
+  await createCopy(path, copy);
   // Otherwise a build tool would compile everything again.
   await utimes(copy, atime, mtime);
   return size;

@@ -1,5 +1,7 @@
 import { constants, writeSync } from 'node:fs';
+/* oxlint-disable eslint-js/no-restricted-syntax -- This is the disk of a node, and not of the harness. */
 import { type FileHandle, mkdir, readdir, rename, unlink } from 'node:fs/promises';
+/* oxlint-enable eslint-js/no-restricted-syntax */
 import { dirname, join } from 'node:path';
 import { openFile } from '../../../core/host/open-file.ts';
 import { getOs } from '../../../core/host/platform.ts';

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../../core/failure.ts';
 import { readTextFile } from '../../../core/host/text-file.ts';
 import { type Project, readProject } from '../sources/project.ts';
+import { createFile, writeNamedFile } from '../../../core/host/files.ts';
 import { type UserInput, analyzeProject } from './analyze.ts';
 import type { ClientSection } from './client.ts';
 import { type FileNames, chooseFileNames } from './file-names.ts';
@@ -53,12 +53,14 @@ export async function init({ directory, force, ...input }: InitOptions): Promise
     );
   }
   const { launch, client, notes } = await analyzeProject(project, input);
-  await writeFile(join(directory, system), generateSystemFile(project, launch, client));
+  const write = (path: string, text: string): Promise<void> =>
+    force ? writeNamedFile(path, text) : Promise.try(createFile, path, text);
+  await write(join(directory, system), generateSystemFile(project, launch, client));
   const existing = ['ts', 'mts', 'js', 'mjs', 'cjs', 'json']
     .map((each) => join(directory, `dtest.config.${each}`))
     .find((path) => existsSync(path) && !(force && isGeneratedConfig(path, names)));
   if (existing === undefined)
-    await writeFile(join(directory, config), generateConfigFile(names, client));
+    await write(join(directory, config), generateConfigFile(names, client));
   return {
     written: existing === undefined ? [system, config] : [system],
     system,

@@ -1,7 +1,7 @@
 /* Writes the GitHub workflow of a project that has a system file. */
 import { existsSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { mkdir } from 'node:fs/promises';
+import { isAbsolute, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
 import { installation } from '../../../core/host/package-root.ts';
 import { findSystem } from '../../../plan/registry/find-system.ts';
@@ -13,6 +13,7 @@ import { shellQuote } from '../../../core/host/shell-quote.ts';
 import { readTextFile } from '../../../core/host/text-file.ts';
 import { systemFileNames } from '../../shared/system-file.ts';
 import { readProject } from '../sources/project.ts';
+import { writeNamedFile } from '../../../core/host/files.ts';
 import {
   findBuildCommands,
   findVirtualEnvironment,
@@ -111,8 +112,7 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
     build,
     dtest,
   });
-  await mkdir(dirname(path), { recursive: true });
-  await writeFile(path, workflow);
+  await writeNamedFile(path, workflow);
   const written = new Set([path, ...included, ...(await ignoreStore(directory, store))]);
   return {
     written: [...written].map((each) => relative(directory, each)),

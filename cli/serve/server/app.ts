@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { lstat, readdir, rm, rmdir } from 'node:fs/promises';
+import { lstat, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
@@ -19,6 +19,7 @@ import { moduleText } from '../../../reports/package-files.ts';
 import { joinModules } from '../../../reports/page/join-modules.ts';
 import { repairLatest } from '../../../results/latest.ts';
 import { detectKind, latestMarkers, resultKinds } from '../../../results/kinds.ts';
+import { removeIfEmpty, removeOwnDirectory } from '../../../core/host/files.ts';
 import { parseFilter, filterEntries, paginate } from './filter.ts';
 import { type Token, isAllowedHost, isSameOrigin } from './guard.ts';
 import { commonHeaders, pagePolicy, reportPolicy } from './headers.ts';
@@ -274,7 +275,7 @@ async function deleteEntry(
  * remaining result.
  */
 async function removeEntry(store: string, directory: string): Promise<void> {
-  await rm(directory, { recursive: true, force: true });
-  await rmdir(dirname(directory)).catch(() => undefined);
+  await removeOwnDirectory(directory);
+  await removeIfEmpty(dirname(directory));
   await repairLatest(store, latestMarkers);
 }

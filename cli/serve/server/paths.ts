@@ -1,6 +1,6 @@
 import { lstat, realpath } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
-import { resolveInside } from '../../../results/run-directory.ts';
+import { resolveInside } from '../../../core/host/files.ts';
 
 /** The two directory names of a saved result: `register-raft` and `2026-01-31T12-00-00.000`. */
 export interface EntryId {

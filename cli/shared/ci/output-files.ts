@@ -1,7 +1,7 @@
-import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { stat } from 'node:fs/promises';
 import { UsageError, messageOf } from '../../../core/failure.ts';
 import { openFile } from '../../../core/host/open-file.ts';
+import { type FileContent, removeNamedFile, writeNamedFile } from '../../../core/host/files.ts';
 
 /** How each kind of report begins, by its flag. Other files of its format, such as a `pom.xml`, must not match. */
 const signatures = {
@@ -17,8 +17,6 @@ const reportKinds = Object.keys(signatures) as ReportKind[];
 
 /** The paths of the requested reports. */
 export type ReportFiles = { readonly [Kind in ReportKind]?: string | undefined };
-
-export type FileContent = string | Uint8Array;
 
 /** The shell may have connected such a stream to a regular file, which is then meant to get the report. */
 const streamPath = /^\/dev\/(stdout|stderr|fd\/\d+)$/;
@@ -61,7 +59,8 @@ export async function selectReplaceable(files: ReportFiles): Promise<ReportFiles
   const selected: Record<string, string> = {};
   for (const kind of reportKinds) {
     const path = files[kind];
-    if (path !== undefined && (await isReplaceable(path, signatures[kind]))) selected[kind] = path;
+    if (path === undefined || streamPath.test(path)) continue;
+    if (await isReplaceable(path, signatures[kind])) selected[kind] = path;
   }
   return selected;
 }
@@ -87,8 +86,7 @@ export async function writeFiles(
     if (path === undefined) continue;
     const rendered = await content();
     try {
-      await mkdir(dirname(path), { recursive: true });
-      await writeFile(path, rendered);
+      await writeNamedFile(path, rendered);
     } catch (error) {
       errors.push(`${path} could not be written: ${messageOf(error)}`);
     }
@@ -99,6 +97,6 @@ export async function writeFiles(
 /** Removes the reports of an earlier command. A failure shows when the new report is written. */
 export async function removeReports(files: ReportFiles): Promise<void> {
   for (const path of Object.values(files)) {
-    if (path !== undefined) await rm(path, { force: true }).catch(() => undefined);
+    if (path !== undefined) await removeNamedFile(path).catch(() => undefined);
   }
 }

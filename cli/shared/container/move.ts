@@ -2,7 +2,7 @@
 //
 // The whole command moves, since a turn of a simulated node is a blocking exchange over pipes.
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { installation } from '../../../core/host/package-root.ts';
 import { ownerMark } from '../../../worlds/shared/owner.ts';
@@ -73,11 +73,12 @@ export async function moveToContainer(moved: MovedCommand): Promise<number> {
 
 /** It is in the cache, which Docker can mount even if it shares only the user's home. */
 function createExchange(): Disposable & { readonly path: string } {
-  const path = realpathSync(mkdtempSync(join(getCacheDirectory(), 'exchange-')));
+  const directory = mkdtempDisposableSync(join(getCacheDirectory(), 'exchange-'));
+  const path = realpathSync(directory.path);
   const cleanup = new DisposableStack();
   // Every Mac has this path, whereas the directories of `PATH` may be gone by then.
   cleanup.use(runAfterExit(['/bin/rm', '-rf', path]));
-  cleanup.defer(() => rmSync(path, { recursive: true, force: true }));
+  cleanup.use(directory);
   // The container will ask for it.
   describeCommit();
   writeAnswers(path);

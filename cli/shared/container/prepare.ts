@@ -1,6 +1,5 @@
 // Gets everything that the simulator needs into the container: an image, Node.js, and the programs for Linux.
-import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
@@ -17,6 +16,7 @@ import { ensureNodeBase, ensureSystem } from '../../../docker/images/index.ts';
 import { createContainerBuild } from '../../../worlds/simulator/go/build.ts';
 import { needsCompiler } from '../../../worlds/simulator/native/build.ts';
 import { processors } from '../../../worlds/simulator/native/processors.ts';
+import { createDraftInside } from '../../../core/host/files.ts';
 
 /** What all containers of one command have in common. */
 export interface ContainerContext extends Pick<
@@ -116,10 +116,9 @@ async function copyFromImage(
   if (existsSync(path)) return path;
   mkdirSync(dirname(path), { recursive: true });
   // Another process may be doing the same.
-  const temporary = `${path}.${randomUUID()}`;
-  await runTool(image, ['sh', '-c', `cp ${pattern} "$0"`, temporary], context);
-  renameSync(temporary, path);
-  return path;
+  using draft = createDraftInside(dirname(path));
+  await runTool(image, ['sh', '-c', `cp ${pattern} "$0"`, draft.path], context);
+  return draft.publish(basename(path));
 }
 
 /** A package that was built on a Mac, as one from git is, has no prebuilt guest. */

@@ -1,4 +1,4 @@
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BenchCell, BenchRound } from '../../../core/run/bench.ts';
 import type { Cluster } from '../../../core/cluster/cluster.ts';
@@ -29,6 +29,7 @@ import { faultsFile } from '../../../results/op-log/round-history.ts';
 import { type RoundRecord, analyzeRound } from './analyze-round.ts';
 import type { BenchContext } from './bench-state.ts';
 import { listClientPlaces } from '../load/client-places.ts';
+import { removeOwnDirectory } from '../../../core/host/files.ts';
 import type { RoundFault } from './fault-choices.ts';
 import { findWeakerGuarantee, planGuarantee } from './guarantee.ts';
 import { placeLeader, watchNetwork } from './round-network.ts';
@@ -104,7 +105,7 @@ export async function measureRound(
   } catch (error) {
     // Remove the partial journal, so that neither users nor `dtest check` mistake it for a complete
     // round.
-    if (journalDir !== null) await rm(journalDir, { recursive: true, force: true });
+    if (journalDir !== null) await removeOwnDirectory(journalDir);
     if (signal.aborted)
       throw new BenchInterruptedError('interrupted by the user', { cause: error });
     throw error;

@@ -1,8 +1,9 @@
-import { readFile, readdir } from 'node:fs/promises';
-import { basename, dirname, join, relative, sep } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { createRunDirectory, writeArtifacts } from '../../../results/run-directory.ts';
+import { listFiles } from '../../../core/host/files.ts';
 
 /** A run directory, serialized for transfer to another machine. */
 export interface PackedRun {
@@ -16,12 +17,10 @@ export interface PackedRun {
 
 /** Serializes a run directory for transfer to another machine. */
 export async function packRun(directory: string, failure: string | null): Promise<PackedRun> {
-  const entries = await readdir(directory, { recursive: true, withFileTypes: true });
   const files: Record<string, string> = {};
-  for (const entry of entries.filter((each) => each.isFile())) {
-    const path = join(entry.parentPath, entry.name);
-    const packed = await promisify(gzip)(await readFile(path));
-    files[relative(directory, path).split(sep).join('/')] = packed.toString('base64');
+  for (const path of listFiles(directory)) {
+    const packed = await promisify(gzip)(await readFile(join(directory, path)));
+    files[path] = packed.toString('base64');
   }
   return { name: basename(dirname(directory)), failure, files };
 }

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mutex } from '../../../core/concurrent/mutex.ts';
@@ -44,18 +44,15 @@ export function createWorkerPool(threads: number): WorkerPool {
  */
 async function runOnClusters(plans: readonly Plan[]): Promise<readonly QueuedRunResult[]> {
   for (const world of new Set(plans.map((plan) => plan.world))) await chooseWorld(world);
-  const store = await mkdtemp(join(tmpdir(), 'dtest-worker-'));
-  try {
-    const results: QueuedRunResult[] = [];
-    for (const plan of plans) {
-      const startMs = performance.now();
-      const { digest, saved } = await runOnCluster(plan, { store, campaign: '' });
-      const result = { digest, wallMs: performance.now() - startMs };
-      if (digest.outcome !== 'invalid' || saved.path === null) results.push(result);
-      else results.push({ ...result, run: await packRun(saved.path, saved.failure) });
-    }
-    return results;
-  } finally {
-    await rm(store, { recursive: true, force: true });
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'dtest-worker-'));
+  const store = directory.path;
+  const results: QueuedRunResult[] = [];
+  for (const plan of plans) {
+    const startMs = performance.now();
+    const { digest, saved } = await runOnCluster(plan, { store, campaign: '' });
+    const result = { digest, wallMs: performance.now() - startMs };
+    if (digest.outcome !== 'invalid' || saved.path === null) results.push(result);
+    else results.push({ ...result, run: await packRun(saved.path, saved.failure) });
   }
+  return results;
 }

@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises';
 import { messageOf } from '../../../core/failure.ts';
 import type { Plan } from '../../../core/run/run.ts';
 import { pointLatestAt } from '../../../results/latest.ts';
@@ -8,6 +7,7 @@ import type { SavedRun } from '../runs/open-run.ts';
 import { RunAborted, type ExecutedRun, type RunRequest, recordRun } from '../runs/saved-run.ts';
 import { removeLeftovers } from '../../../plan/worlds/clean-worlds.ts';
 import { chooseWorld } from '../../../plan/worlds/worlds.ts';
+import { removeOwnDirectory } from '../../../core/host/files.ts';
 import {
   type AttemptPool,
   type AttemptResult,
@@ -84,8 +84,7 @@ export function createRecordingPool(options: RecordingOptions): RecordingPool {
       latest = path;
     },
     async [Symbol.asyncDispose]() {
-      for (const path of paths.filter((each) => !kept.has(each)))
-        await rm(path, { recursive: true, force: true });
+      for (const path of paths.filter((each) => !kept.has(each))) await removeOwnDirectory(path);
       if (paths.length > 0) await pointLatestAt(store, latest);
     },
   };

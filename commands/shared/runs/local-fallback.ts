@@ -1,6 +1,5 @@
 // A Docker engine that responds may still lack images, networks or a working runtime, and only a start
 // shows that. Plans depend on the world, so the whole command is repeated.
-import { rm } from 'node:fs/promises';
 import type { Cluster } from '../../../core/cluster/cluster.ts';
 import { messageOf } from '../../../core/failure.ts';
 import { assertRunning, findExitAtStart } from '../../../core/cluster/incarnation.ts';
@@ -11,6 +10,7 @@ import type { ProgressOptions } from '../../../plan/options/progress-options.ts'
 import { realClock } from '../../../worlds/shared/real-clock.ts';
 import { whyWorldUnsupported } from '../../../plan/worlds/compatibility.ts';
 import { type WorldChooser, chooseWorld, loadWorld } from '../../../plan/worlds/worlds.ts';
+import { removeOwnDirectory } from '../../../core/host/files.ts';
 import { RunAborted } from './saved-run.ts';
 
 /** Docker could not start a system that can run locally. It must reach `withLocalFallback`. */
@@ -41,7 +41,7 @@ export async function withLocalFallback<Result>(
       throw new Error(`Docker failed: ${failure.message}\nLocal processes failed too`, { cause });
     });
     // The result has the reason, and the attempt would look like a run that crashed.
-    if (error instanceof RunAborted) await rm(error.path, { recursive: true, force: true });
+    if (error instanceof RunAborted) await removeOwnDirectory(error.path);
     return result;
   }
 }

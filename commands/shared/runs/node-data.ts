@@ -2,7 +2,7 @@
  * Keeps the nodes' data of invalid runs. It is not masked, so it must stay out of the run's
  * directory, which users upload and share.
  */
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Cluster } from '../../../core/cluster/cluster.ts';
 import { canExportData } from '../../../core/cluster/real-node.ts';
@@ -13,6 +13,7 @@ import { defaultStateDir, ensureStateDirectory } from '../../../worlds/local/sta
 import { messageOf } from '../../../core/failure.ts';
 import type { FileCopy } from '../../../worlds/simulator/trace.ts';
 import { openFile } from '../../../core/host/open-file.ts';
+import { removeInside, removeOwnDirectory } from '../../../core/host/files.ts';
 
 const maxKeptRuns = 3;
 const maxBytesPerNode = 500e6;
@@ -55,7 +56,7 @@ export function retainNodeData(world: World, cleanup: AsyncDisposableStack): Dat
           await node.exportData(own, maxBytesPerNode);
         } catch (error) {
           onProblem(`the data of ${name} was not kept: ${messageOf(error)}; use --keep`);
-          await rm(own, { recursive: true, force: true });
+          await removeOwnDirectory(own);
         }
       }
       return directory;
@@ -74,7 +75,7 @@ export async function saveFileCopies(
     for (const { path, size, pages } of files) {
       const target = join(directory, node, path);
       await mkdir(dirname(target), { recursive: true });
-      await using file = await openFile(target, 'w');
+      await using file = await openFile(target, 'wx');
       await file.truncate(size);
       for (const [offset, bytes] of pages) await file.write(bytes, 0, bytes.length, offset);
     }
@@ -90,9 +91,11 @@ async function createDirectory({ name, startedAt, facts }: Run): Promise<string>
     typeof originalStartedAt === 'string' && each.startsWith(toFileName(originalStartedAt));
   const newestFirst = (await readdir(parent)).sort().reverse();
   for (const old of newestFirst.slice(maxKeptRuns - 1).filter((each) => !isOriginal(each))) {
-    await rm(join(parent, old), { recursive: true, force: true });
+    await removeInside(parent, old);
   }
-  return join(parent, toFileName(`${startedAt}-${name}`));
+  const own = toFileName(`${startedAt}-${name}`);
+  await removeInside(parent, own);
+  return join(parent, own);
 }
 
 function toFileName(text: string): string {

@@ -1,6 +1,4 @@
 // Adds what further runs have shown to the causes of a saved run.
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Results, Run } from '../../../core/run/run.ts';
 import { maskData } from '../../../core/secrets/mask.ts';
 import type { Cause } from '../../../core/verdict/cause.ts';
@@ -10,6 +8,7 @@ import {
   resultsFile,
   tryWriteArtifacts,
 } from '../../../results/run-directory.ts';
+import { removeInside } from '../../../core/host/files.ts';
 
 export interface UpdatedRun<Saved> {
   readonly run: Saved;
@@ -31,6 +30,6 @@ export async function saveCause<Saved extends Run>(
     jsonArtifact(resultsFile, { schema: 2, ...results }),
   ]);
   // The saved story is outdated now.
-  await rm(join(run.path, explanationFile), { force: true }).catch(() => undefined);
+  await removeInside(run.path, explanationFile).catch(() => undefined);
   return { run: { ...run, results }, problems };
 }

@@ -7,7 +7,8 @@ import type { TimelineEvent } from '../../../core/run/timeline.ts';
 import { formatTimeline, parseTimeline } from '../../../reports/messages/timeline-log.ts';
 import { buildTimeline } from '../../../reports/messages/timeline.ts';
 import { isFile } from '../../../results/kinds.ts';
-import { isLink, timelineFile, tryWriteArtifacts } from '../../../results/run-directory.ts';
+import { timelineFile, tryWriteArtifacts } from '../../../results/run-directory.ts';
+import { isLink } from '../../../core/host/files.ts';
 
 interface CreatedTimeline {
   readonly timeline?: readonly TimelineEvent[] | undefined;

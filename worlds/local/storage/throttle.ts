@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
+/* oxlint-disable eslint-js/no-restricted-syntax -- It writes to the control files of its own cgroups. */
 import { mkdir, readFile, readdir, rmdir, writeFile } from 'node:fs/promises';
+/* oxlint-enable eslint-js/no-restricted-syntax */
 import { basename, join } from 'node:path';
 import { messageOf } from '../../../core/message-of.ts';
 import { procPath, sysPath } from '../../../core/host/platform.ts';

@@ -1,10 +1,10 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/failure.ts';
 import { hasHost } from '../../../core/host/host-exchange.ts';
 import { runGo } from '../../../core/host/go-command.ts';
 import type { GoPackage } from '../../../core/system/system.ts';
 import type { Debugger } from '../trace.ts';
+import { overwriteInside } from '../../../core/host/files.ts';
 
 /** Where the source of a program is. */
 export interface GoSources {
@@ -38,8 +38,9 @@ export function prepareDelve(
   const commands = [...rules, ['', join(root, 'src')]].map(
     (rule) => `config substitute-path ${rule.map((path) => JSON.stringify(path)).join(' ')}\n`,
   );
-  const script = join(directory, 'delve-commands');
-  writeFileSync(script, commands.join(''));
+  const name = 'delve-commands';
+  const script = join(directory, name);
+  overwriteInside(directory, name, commands.join(''));
   return {
     pid,
     command: ['dlv', 'attach', String(pid), `--init=${script}`, '--allow-non-terminal-interactive'],

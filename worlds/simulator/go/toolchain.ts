@@ -1,20 +1,11 @@
 // Prepares a release of Go for the simulator, once for each machine.
-import { randomUUID } from 'node:crypto';
-import {
-  existsSync,
-  globSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  symlinkSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, globSync, readFileSync, symlinkSync, utimesSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { messageOf } from '../../../core/failure.ts';
 import { type GoToolchain, buildGoProgram, getGoCache } from '../../../core/host/go-build.ts';
 import type { Build, GoOptions } from '../../../core/host/go-command.ts';
 import { runAlone } from '../linux/run-alone.ts';
+import { createDraftInside, createFile, overwriteInside } from '../../../core/host/files.ts';
 import { createGoGuest } from './guest.ts';
 import { createOverlay, guestDirectory } from './overlay.ts';
 
@@ -65,15 +56,14 @@ export function* prepareToolchain(toolchain: GoToolchain): Build<PreparedToolcha
 
   // Another process may be building with these files.
   const publish = (name: string, create: (path: string) => void): string => {
-    const temporary = join(cache, randomUUID());
-    create(temporary);
-    renameSync(temporary, join(cache, name));
-    return join(cache, name);
+    using draft = createDraftInside(cache);
+    create(draft.path);
+    return draft.publish(name);
   };
   const write = (name: string, text: string): string =>
     publish(name, (path) => {
       // A power loss must not leave an empty file in a cache that is marked as tested.
-      writeFileSync(path, text, { flush: true });
+      createFile(path, text, { flush: true });
       // Go does not index a file of the last two seconds, and then misses a package that is only in the overlay.
       utimesSync(path, 1, 1);
     });
@@ -109,7 +99,7 @@ export function runSelfTest({ path, version, passedPath }: SelfTest): void {
   } catch (error) {
     throw createSelfTestError(version, messageOf(error));
   }
-  writeFileSync(passedPath, '');
+  overwriteInside(dirname(passedPath), basename(passedPath), '');
 }
 
 function createSelfTestError(version: string, detail: string): Error {
@@ -124,13 +114,9 @@ function createSelfTestError(version: string, detail: string): Error {
  */
 export function createOutline({ root, version }: GoToolchain): string {
   const outline = getGoCache('outline', root, version);
-  const completePath = join(outline, 'complete');
-  if (existsSync(completePath)) return outline;
+  const completeFile = 'complete';
+  if (existsSync(join(outline, completeFile))) return outline;
   const sources = globSync('src/**/*.go', { cwd: root, exclude: ['**/*_test.go', '**/testdata'] });
-  for (const source of sources) {
-    mkdirSync(dirname(join(outline, source)), { recursive: true });
-    writeFileSync(join(outline, source), '');
-  }
-  writeFileSync(completePath, '');
+  for (const source of [...sources, completeFile]) overwriteInside(outline, source, '');
   return outline;
 }

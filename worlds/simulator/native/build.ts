@@ -1,21 +1,19 @@
 // Compiles the guest. A package has it prebuilt, if the machine that packed it could compile it.
-import { hash, randomUUID } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   appendFileSync,
   chmodSync,
   constants,
-  copyFileSync,
   existsSync,
   mkdirSync,
   readFileSync,
-  readdirSync,
-  renameSync,
   statSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { execaSync } from 'execa';
 import { UsageError } from '../../../core/failure.ts';
 import { getCacheDirectory } from '../../../core/host/platform.ts';
+import { createDraftInside, createFile, listFiles } from '../../../core/host/files.ts';
 import type { Processor } from './processor.ts';
 import { processor, processors } from './processors.ts';
 import { whyMachineUnsupported } from './support.ts';
@@ -36,14 +34,14 @@ export function buildGuest(): string {
   if (!existsSync(path)) {
     mkdirSync(dirname(path), { recursive: true });
     // Another process may be doing the same.
-    const temporary = `${path}.${randomUUID()}`;
+    using draft = createDraftInside(dirname(path));
     // Some package managers do not keep a file executable.
-    if (existsSync(prebuiltPath)) copyFileSync(prebuiltPath, temporary);
-    else compileGuest(temporary);
-    chmodSync(temporary, 0o755);
+    if (existsSync(prebuiltPath)) createFile(draft.path, readFileSync(prebuiltPath));
+    else compileGuest(draft.path);
+    chmodSync(draft.path, 0o755);
     // Without a sync, a power loss could leave an empty guest in the cache for good.
-    appendFileSync(temporary, '', { flush: true });
-    renameSync(temporary, path);
+    appendFileSync(draft.path, '', { flush: true });
+    draft.publish(basename(path));
   }
   built = path;
   return path;
@@ -70,7 +68,7 @@ function getCachedPath(target: Processor): string {
 /** Lists the files that all processors share, and those of one of them. */
 export function listSources(pattern: RegExp, target: Processor = processor): string[] {
   const others = Object.values(processors).filter((each) => each !== target);
-  return readdirSync(sourceDirectory, { recursive: true, encoding: 'utf8' })
+  return listFiles(sourceDirectory)
     .filter((path) => pattern.test(path) && others.every(({ name }) => dirname(path) !== name))
     .sort()
     .map((path) => join(sourceDirectory, path));

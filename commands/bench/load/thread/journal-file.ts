@@ -1,5 +1,5 @@
-import { createWriteStream, openSync } from 'node:fs';
 import { finished } from 'node:stream/promises';
+import { createFileStream } from '../../../../core/host/files.ts';
 
 /** The destination of a thread's journal. */
 export interface JournalSink {
@@ -21,7 +21,7 @@ const maxBufferedBytes = 64 << 20;
 
 /** Creates a sink that appends to a file asynchronously, one write at a time and in order. */
 export function createFileJournal(path: string, onError: (error: Error) => void): JournalSink {
-  const file = createWriteStream(path, { fd: openSync(path, 'wx') });
+  const file = createFileStream(path);
   let broken: Error | null = null;
   const fail = (why: string, cause?: unknown): void => {
     if (broken !== null) return;

@@ -1,4 +1,5 @@
 // The bytes of regular files. Those that are large or that a program maps are kept in real files on a tmpfs.
+/* oxlint-disable eslint-js/no-restricted-syntax -- It changes only the files that it has numbered, in a private directory. */
 import {
   chmodSync,
   closeSync,
@@ -10,6 +11,7 @@ import {
   unlinkSync,
   writeSync,
 } from 'node:fs';
+/* oxlint-enable eslint-js/no-restricted-syntax */
 import { alignDown, alignUp, noData, pageBytes } from '../abi.ts';
 import { refuse } from '../errors.ts';
 

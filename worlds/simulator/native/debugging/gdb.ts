@@ -2,7 +2,6 @@
 //
 // GDB is told where the host has mapped each binary. The guest's unwind information then leads from its
 // wait for the host to the saved registers of `shown_thread`, so looking at a thread changes no register.
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { alignDown, readLong } from '../../linux/abi.ts';
 import { getCallName } from '../../linux/calls/numbers.ts';
@@ -13,6 +12,7 @@ import { segmentTypes } from '../loader/elf.ts';
 import type { Image } from '../loader/image.ts';
 import { processor } from '../processors.ts';
 import { maxCalls } from '../protocol.ts';
+import { overwriteInside } from '../../../../core/host/files.ts';
 
 /** The offsets in a `Thread` of guest/guest.h. */
 const threadFields = { state: 0, id: 4, frame: 8, call: 16, futex: 24 } as const;
@@ -92,9 +92,11 @@ export function listSymbolCommands({ regions, memory: { pageBytes } }: Image): s
 export function prepareGdb(image: Image, directory: string): Debugger {
   const { threads, threadsEnd, threadBytes, shownThread, waitPoint, crashPoint } = image.symbols;
   const { isDebugged } = image.symbols;
-  const script = join(directory, 'gdb-commands');
-  writeFileSync(
-    script,
+  const name = 'gdb-commands';
+  const script = join(directory, name);
+  overwriteInside(
+    directory,
+    name,
     `set confirm off
 set auto-load libthread-db off
 ${listSymbolCommands(image).join('\n')}
