@@ -1,4 +1,4 @@
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { type LoadFnOutput, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryUrl } from '../../core/entry-point.ts';
@@ -6,6 +6,8 @@ import { stripTypes } from '../../core/host/strip-types.ts';
 import { readTextFile } from '../../core/host/text-file.ts';
 import { isObject } from '../../core/json.ts';
 import type { System } from '../../core/system/system.ts';
+import { discoverNamedVariables } from '../../core/secrets/origins.ts';
+import { watchReads } from './watch-reads.ts';
 
 const dtestUrl = entryUrl('index.ts').href;
 
@@ -138,15 +140,26 @@ async function importInstance(
   });
   let failure: unknown;
   try {
+    using _ = watchReads(ownUrls);
     return (await import(fileUrl)) as Record<string, unknown>;
   } catch (error) {
     failure = error;
   } finally {
     hooks.deregister();
+    // Afterwards, because a module may load further variables from a file.
+    for (const url of ownUrls) discoverNamedVariables(readSource(url), process.env);
   }
   throw await addPosition(
     failure,
     [...ownUrls].filter((url) => ownModules.has(url)),
+  );
+}
+
+function readSource(url: string): string {
+  const source = ownModules.get(url)?.source as string | undefined;
+  return (
+    source ??
+    (/\.c?[jt]s$/.test(url) && existsSync(new URL(url)) ? readTextFile(fileURLToPath(url)) : '')
   );
 }
 

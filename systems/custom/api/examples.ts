@@ -3,7 +3,10 @@
 import { isOutwardField, looksOutward } from '../../../core/api/addresses.ts';
 import type { Field, Shape } from '../../../core/api/description.ts';
 import { type Json, type JsonObject, isObject, tryParseJson } from '../../../core/json.ts';
-import { discoverInHeaders } from '../../../core/secrets/discover.ts';
+import { discoverInHeaders, discoverSecrets } from '../../../core/secrets/discover.ts';
+import { discoverOutsideValue } from '../../../core/secrets/origins.ts';
+import { maskSecrets } from '../../../core/secrets/mask.ts';
+import { isSecretName } from '../../../core/secrets/positions.ts';
 import {
   type HttpDescription,
   type HttpOperation,
@@ -21,9 +24,12 @@ interface Example {
   readonly target: string;
   readonly headers: Record<string, string>;
   readonly body: string[];
+  /** The secret values of the file, by the marks that stand for them until a request is sent. */
+  readonly secrets: ReadonlyMap<string, string>;
 }
 
 const requestLine = /^(GET|PUT|POST|PATCH|DELETE)\s+(\S+)(?:\s+HTTP\/[\d.]+$)?\s*(.*)$/;
+const secretMark = /<[\w.-]+>/g;
 /** A scheme and a host, or a variable that stands for them. */
 const origin = /^(?:https?:\/\/[^/]*|\{[^/]*\})(?=\/)/;
 
@@ -46,6 +52,7 @@ export function parseExamples(text: string): HttpDescription {
 
 function splitExamples(text: string): Example[] {
   const variables = new Map<string, string>();
+  const secrets = new Map<string, string>();
   const examples: Example[] = [];
   let part: 'none' | 'headers' | 'body' = 'none';
   for (const [at, raw] of text.split(/\r?\n/).entries()) {
@@ -64,12 +71,12 @@ function splitExamples(text: string): Example[] {
       const target = url.replace(origin, '');
       if (!target.startsWith('/'))
         throw new Error(`line ${at + 1}: expected a path that begins with /, got ${url}`);
-      examples.push({ line: at + 1, method, target, headers: {}, body: [inline] });
+      examples.push({ line: at + 1, method, target, headers: {}, body: [inline], secrets });
       part = inline === '' ? 'headers' : 'body';
     } else if (line.startsWith('###')) part = 'none';
     else if (line === '') part = part === 'none' ? part : 'body';
     else if (/^(?:#|\/\/)/.test(line)) continue;
-    else if (variable !== undefined) variables.set(variable, value);
+    else if (variable !== undefined) variables.set(variable, hideSecret(variable, value, secrets));
     else if (part === 'body' && !line.startsWith('< ')) current?.body.push(line);
     else if (part === 'headers' && header !== undefined && current !== undefined) {
       if (!/^(?:host|content-length)$/i.test(header))
@@ -83,8 +90,26 @@ function splitExamples(text: string): Example[] {
   return examples;
 }
 
+/** Returns a mark in place of a secret, because the names and arguments of operations are saved as they are. */
+function hideSecret(name: string, value: string, secrets: Map<string, string>): string {
+  // A part of a request is no value, and its secrets have their marks already.
+  if (/[{\s]|^\d*$|^https?:/.test(value) || secrets.keys().some((mark) => value.includes(mark)))
+    return value;
+  discoverSecrets({ [name]: value });
+  if (!discoverOutsideValue(value) && !(isSecretName(name) && maskSecrets(value) !== value))
+    return value;
+  const mark = `<${name}${secrets.has(`<${name}>`) ? secrets.size : ''}>`;
+  secrets.set(mark, value);
+  return mark;
+}
+
 function toOperation(example: Example, name: string): HttpOperation {
-  const { line, method, target, headers } = example;
+  const { line, method, target, secrets } = example;
+  const reveal = (text: string, spell: (value: string) => string = String): string =>
+    text.replaceAll(secretMark, (mark) => spell(secrets.get(mark) ?? mark));
+  const headers = Object.fromEntries(
+    Object.entries(example.headers).map(([header, value]) => [header, reveal(value)]),
+  );
   discoverInHeaders(headers);
   const text = example.body.join('\n').trim();
   const json = tryParseJson(text);
@@ -117,8 +142,11 @@ function toOperation(example: Example, name: string): HttpOperation {
     render(args) {
       const { params, body } = args as { readonly params: JsonObject; readonly body?: Json };
       const filled = body === undefined ? undefined : fillBody(body, params);
-      const encoded = json === undefined ? toText(filled) : JSON.stringify(filled);
-      const path = fillUrl(target, (each) => params[each]);
+      const encoded =
+        json === undefined
+          ? reveal(toText(filled))
+          : reveal(JSON.stringify(filled), (value) => JSON.stringify(value).slice(1, -1));
+      const path = fillUrl(reveal(target), (each) => params[each]);
       return { method, path, headers, body: body === undefined ? undefined : encoded };
     },
   };
@@ -142,10 +170,11 @@ function toShape(value: Json, name: string): Shape {
   return { kind: 'leaf', type: typeof value === 'number' ? ofNumber : ofOther, examples: [value] };
 }
 
-/** An address or a path stays as the user wrote it, and so does a text with a placeholder. */
+/** An address or a path stays as the user wrote it, and so does a text with a placeholder or a secret. */
 function isFixed(value: Json, name: string): boolean {
   if (value === null || isOutwardField(name)) return true;
-  if (typeof value === 'string') return looksOutward(value) || value.search(placeholder) >= 0;
+  if (typeof value === 'string')
+    return looksOutward(value) || [placeholder, secretMark].some((each) => value.search(each) >= 0);
   return Array.isArray(value) && value.length === 0;
 }
 

@@ -1,9 +1,10 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { rngOf } from '../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { RequestSource } from '../../../whole-api/requests/requests.ts';
+import { forgetSecrets, maskSecrets } from '../../../core/secrets/mask.ts';
 import type { ApiDefinition } from './definition.ts';
 import { loadApi } from './load.ts';
 
@@ -106,4 +107,17 @@ it('rejects an exclusion that matches nothing', async () => {
   await expect(load(describeBody({}), { without: ['POST /job'] })).rejects.toThrow(
     'such as "POST /jobs"',
   );
+});
+
+it('sends the secret variables of examples, and keeps them out of names and arguments', async () => {
+  onTestFinished(forgetSecrets);
+  const text =
+    '@door = o"pen!\n@kind = plain\nPOST /notes?as={{kind}}&door={{door}} {"door": "{{door}}"}';
+  const [operation] = (await load({ 'api.http': text })).operations;
+  expect(operation?.name).toBe('POST /notes?as=plain&door=<door>');
+  expect(JSON.stringify(operation?.shape)).not.toContain('pen!');
+  expect(await generate({ 'api.http': text })).toContain(
+    String.raw`POST /notes?as=plain&door=o"pen! {"door":"o\"pen!"}`,
+  );
+  expect(maskSecrets('o"pen!')).toBe('***');
 });

@@ -2,6 +2,7 @@ import { isLargeInteger, toRawNumber } from '../../../core/exact-json.ts';
 import type { Json } from '../../../core/json.ts';
 import { assertKnown } from '../../../core/options/nearest.ts';
 import { discoverInHeaders, discoverSecrets } from '../../../core/secrets/discover.ts';
+import { discoverInRequest } from '../../../core/secrets/origins.ts';
 import { type ResponseRules, ruleNames, substituteKey, validateRules } from './response-rules.ts';
 import type { HttpHeaders } from './http-headers.ts';
 import { type JsonCodec, createJsonCodec } from './json-codec.ts';
@@ -119,6 +120,7 @@ export function parseOperations(
     assertKnown(Object.keys(operation), ['request', ...ruleNames], `fields of ${name}`);
     const { request, ...conditions } = operation;
     discoverSecrets(request, process.env);
+    discoverInRequest(request, process.env);
     validateRules(conditions, (status, where) => validateStatus(status, `${where} of ${name}`));
     return [[name, { ...parse(request), conditions }] as const];
   });
