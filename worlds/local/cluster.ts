@@ -27,7 +27,7 @@ import {
   explainNoVolumes,
 } from './storage/disk-tool.ts';
 import { removeThrottles } from './storage/throttle.ts';
-import { openData, unmountVolume } from './storage/volume.ts';
+import { openData, shareMounts, unmountVolume } from './storage/volume.ts';
 
 /**
  * Starts each node as a local process. A failed start leaves nothing behind. A kept cluster stays
@@ -186,6 +186,7 @@ async function openAllData(
   };
   undo.defer(unmount);
   undo.defer(() => settleAll([removeThrottles(mark)]));
+  if (options.isIsolated === true) await settleAll(directories.map(shareMounts));
   return Promise.all(
     directories.map((directory) => openData(directory, mark, explainNoVolumes(options))),
   );

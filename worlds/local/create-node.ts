@@ -34,6 +34,7 @@ import {
   clockLibraryFile,
   writeLibraryOffset,
 } from './wall-clock-library.ts';
+import { getStartDirectory } from './node-directories.ts';
 
 export interface NodeContext {
   readonly options: WorldOptions;
@@ -97,7 +98,7 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
   const exec = (command: readonly string[], signal: AbortSignal): Promise<string> => {
     const { launch } = options.system;
     const enter = context.links.namespaces?.get(id)?.enter ?? [];
-    const cwd = launch.copiesDirectory === true ? getWorkingCopy(root) : (launch.cwd ?? root);
+    const cwd = getStartDirectory(id, options);
     const env = { ...launch.environment?.(place, options.settings), ...markedEnvironment(mark) };
     return runCommand([...enter, ...command], { cwd, env, signal });
   };
@@ -164,8 +165,7 @@ function createBaseNode(id: NodeId, directory: string, context: NodeContext): Lo
   return createLocalNode({
     id,
     directory,
-    ...(launch.cwd === undefined ? {} : { startIn: launch.cwd }),
-    ...(launch.copiesDirectory === true ? { startIn: getWorkingCopy(directory) } : {}),
+    startIn: getStartDirectory(id, options),
     ...(launch.logs === undefined ? {} : { fileLogs: launch.logs }),
     getProgram: programWith(options.settings),
     ...(upgrade && {

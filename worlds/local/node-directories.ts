@@ -30,6 +30,15 @@ export async function createNodeDirectories(options: WorldOptions, mark: string)
   }
 }
 
+/** Returns the working directory of a node's processes. */
+export function getStartDirectory(
+  id: NodeId,
+  { system: { launch }, workDir }: WorldOptions,
+): string {
+  const directory = join(workDir, id);
+  return launch.copiesDirectory === true ? getWorkingCopy(directory) : (launch.cwd ?? directory);
+}
+
 /**
  * Returns where a database role keeps its files. Ubuntu's AppArmor profile confines mysqld to its own
  * and the temporary directories, and PostgreSQL rejects a directory on a Windows drive in WSL.

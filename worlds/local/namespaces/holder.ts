@@ -4,7 +4,7 @@ import { markedEnvironment } from '../run-mark.ts';
 import { createToolEnvironment } from './support.ts';
 
 /**
- * A shell that keeps a network namespace alive while its node is down. It exits when its input
+ * A shell that keeps a namespace alive while its node is down. It exits when its input
  * closes, so it never outlives dtest, and the kernel removes a namespace with its last process.
  */
 export interface Holder extends AsyncDisposable {

@@ -1,5 +1,7 @@
 import { getServers } from 'node:dns';
+import { mkdir } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
+import { resolve } from 'node:path';
 import { type Network, type Node, healthyLinks } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { settleAll } from '../../../core/concurrent/settle-all.ts';
@@ -11,6 +13,8 @@ import { getScriptTimeoutMs } from '../../links/shell.ts';
 import type { ClusterNetwork, NetworkContext } from '../cluster-network.ts';
 import { canFallBackToProxies } from '../network-mode.ts';
 import { type PortsByNode, selectPorts } from '../node-config.ts';
+import { getStartDirectory } from '../node-directories.ts';
+import { procPath } from '../../../core/host/platform.ts';
 import { type Holder, startHolder } from './holder.ts';
 import {
   type Addressing,
@@ -26,6 +30,7 @@ import { type PortSync, type SyncedNode, startPortSync } from './port-sync.ts';
 import { startRelays } from './relays.ts';
 import { type NamespaceTools, createUnshareCommand, createUserCommand } from './support.ts';
 import { assignUsualPorts } from './usual-ports.ts';
+import { buildPrivateView } from './private-files.ts';
 
 /** Gives each node a network namespace, connects them, and makes the nodes reachable from the host. */
 export async function startNamespaces(
@@ -63,6 +68,7 @@ export async function startNamespaces(
   await connectNodes({ hub, nodes, subnet, nameServer }, tools);
   // The hub forwards nothing, so the gateway is the only way out.
   const { isIsolated = false } = options;
+  const view = isIsolated ? undo.use(await holdPrivateFiles(context, tools, hub)) : undefined;
   const resolver = nameServer === undefined ? undefined : { host: nameServer, port: 53 };
   if (!isIsolated) await relays.openGateway(subnet.hub, resolver);
   const sync = undo.use(
@@ -92,7 +98,7 @@ export async function startNamespaces(
         node.id,
         {
           addresses: onHost[node.id] ?? {},
-          enter: [...createEnterCommand(tools, node), ...createUserCommand(tools)],
+          enter: createNodeCommand(tools, node, view && { view, options }),
           refresh: () => sync.refresh(node.id),
         },
       ]),
@@ -112,9 +118,59 @@ export async function startNamespaces(
 }
 
 /** Returns the command prefix that runs a program in a holder's namespace. The PID does not change. */
-function createEnterCommand(tools: NamespaceTools, { pid }: Pick<Holder, 'pid'>): string[] {
+function createEnterCommand(
+  tools: NamespaceTools,
+  { pid }: Pick<Holder, 'pid'>,
+  flags: readonly string[] = [],
+): string[] {
   const user = tools.needsUserNamespace ? ['--user', '--preserve-credentials'] : [];
-  return [tools.nsenter, `--target=${pid}`, ...user, '--net', '--'];
+  return [tools.nsenter, `--target=${pid}`, ...user, '--net', ...flags, '--'];
+}
+
+/** Returns the command prefix of a node's programs. With `files`, they also enter its mount namespace. */
+function createNodeCommand(
+  tools: NamespaceTools,
+  node: { readonly id: NodeId; readonly pid: number },
+  files: { readonly view: Holder; readonly options: WorldOptions } | undefined,
+): string[] {
+  if (files === undefined) return [...createEnterCommand(tools, node), ...createUserCommand(tools)];
+  return [
+    ...createEnterCommand(tools, node, [`--mount=${procPath(`${files.view.pid}/ns/mnt`)}`]),
+    ...createUserCommand(tools, resolve(getStartDirectory(node.id, files.options))),
+  ];
+}
+
+/** Creates the mount namespace in which the nodes see a throwaway view of this machine's files. */
+async function holdPrivateFiles(
+  { options: { system, nodes, workDir }, directory, mark }: NetworkContext,
+  tools: NamespaceTools,
+  hub: Holder,
+): Promise<Holder> {
+  const stage = resolve(directory, 'view');
+  await mkdir(stage);
+  const prefix = [
+    ...createEnterCommand(tools, hub),
+    tools.unshare,
+    '--mount',
+    '--propagation=slave',
+  ];
+  const timeoutMs = getScriptTimeoutMs(system.traits);
+  const holder = await startHolder(prefix, 'the mount namespace of the nodes', mark, timeoutMs);
+  try {
+    const realDirectories = nodes.map((id) => resolve(workDir, id));
+    await buildPrivateView(holder.shell, {
+      stage,
+      realDirectories,
+      project: system.launch.cwd ?? workDir,
+    });
+    return holder;
+  } catch (cause) {
+    await holder[Symbol.asyncDispose]();
+    throw new Error(
+      `expected to give the nodes of ${system.name} a private view of this machine's files, so that generated requests can change none of them; use --world sim`,
+      { cause },
+    );
+  }
 }
 
 interface Topology {

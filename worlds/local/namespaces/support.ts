@@ -98,11 +98,20 @@ export function createUnshareCommand(tools: Omit<NamespaceTools, 'iptables'>): s
   return [tools.unshare, ...(tools.needsUserNamespace ? ['--map-root-user'] : []), '--net'];
 }
 
-/** Returns the command prefix that turns the root of a user namespace back into this user. */
-export function createUserCommand(tools: Omit<NamespaceTools, 'iptables'>): string[] {
-  if (!tools.needsUserNamespace) return [];
+/**
+ * Returns the command prefix that turns the root of a user namespace back into this user. It also changes
+ * to `directory`, since a process loses its working directory when it enters a mount namespace.
+ */
+export function createUserCommand(
+  tools: Omit<NamespaceTools, 'iptables'>,
+  directory?: string,
+): string[] {
   const ids = [`--map-user=${getUserId()}`, `--map-group=${getGroupId()}`];
-  return [tools.unshare, ...ids, '--'];
+  const flags = [
+    ...(tools.needsUserNamespace ? ids : []),
+    ...(directory === undefined ? [] : [`--wd=${directory}`]),
+  ];
+  return flags.length === 0 ? [] : [tools.unshare, ...flags, '--'];
 }
 
 function probeNamespaces(): NamespaceSupport {

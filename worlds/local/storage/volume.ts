@@ -1,9 +1,11 @@
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { messageOf } from '../../../core/message-of.ts';
-import { isLinux, isRootUser, procPath } from '../../../core/host/platform.ts';
+import { isLinux, isRootUser } from '../../../core/host/platform.ts';
 import { dataDirOf } from '../node-config.ts';
 import { markedEnvironment } from '../run-mark.ts';
+import { listMountPoints } from '../mount-points.ts';
 import { type DataAccess, type DiskTool, diskToolPath } from './disk-tool.ts';
 
 const toolTimeoutMs = 120_000;
@@ -37,20 +39,32 @@ export async function openData(
   };
 }
 
+/**
+ * Makes a node's directory a shared mount. Another mount namespace that binds it then follows each
+ * remount of its volume, and does not keep the old file system alive.
+ */
+export async function shareMounts(directory: string): Promise<void> {
+  if (!isLinux() || !isRootUser()) return;
+  // If this fails, so does the mount of the volume.
+  const flags = ['--bind', '--make-private', '--make-shared'];
+  await execa('mount', [...flags, directory, directory], { reject: false });
+}
+
+/** Whether a directory is that of a node with a volume. */
+export function hasVolume(directory: string): boolean {
+  return existsSync(join(directory, 'volume.img'));
+}
+
 /** Unmounts the volume in a node's directory, and returns whether there was one. */
 export function unmountVolume(directory: string): boolean {
   if (!isLinux() || !existsSync(directory)) return false;
-  const path = dataDirOf(realpathSync(directory));
-  if (!isVolume(path)) return false;
-  const { stderr } = execaSync('umount', ['--lazy', path], { reject: false });
-  if (isVolume(path)) throw new Error(`expected ${path} to be unmounted, got: ${stderr}`);
-  return true;
-}
-
-function isVolume(path: string): boolean {
-  const octal = (blank: string): string => `\\${blank.charCodeAt(0).toString(8).padStart(3, '0')}`;
-  const escaped = path.replaceAll(/[ \t\n\\]/g, octal);
-  return readFileSync(procPath('self/mounts'), 'utf8')
-    .split('\n')
-    .some((line) => line.startsWith('/dev/loop') && line.split(' ')[1] === escaped);
+  const path = realpathSync(directory);
+  const mountPoints = listMountPoints();
+  const mounted = [dataDirOf(path), path].filter((each) => mountPoints.includes(each));
+  for (const each of mounted) {
+    const { stderr } = execaSync('umount', ['--lazy', each], { reject: false });
+    if (listMountPoints().includes(each))
+      throw new Error(`expected ${each} to be unmounted, got: ${stderr}`);
+  }
+  return mounted.length > 0;
 }
