@@ -72,7 +72,8 @@ export function convergence(options: ConvergenceOptions = {}): Checker {
         violations: { diverged },
         inconclusiveReasons: listInconclusiveReasons(analysis),
         validSummary: `the last reads of ${agreed} keys agree on all nodes (${alone} more keys were read on one node only, ${unread} on none)`,
-        details: { agreed, alone, unread, perhaps: perhaps.details() },
+        observations: { perhaps },
+        details: { agreed, alone, unread },
       });
     },
   };

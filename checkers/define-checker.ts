@@ -4,6 +4,7 @@ import type { History } from '../core/history/history.ts';
 import { type Json, isObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { Validity, Verdict } from '../core/verdict/verdict.ts';
+import { attachEvidence } from '../core/verdict/attach-evidence.ts';
 
 /** A custom checker: a function from a history to a verdict. */
 export interface CheckerDefinition {
@@ -56,13 +57,10 @@ export function defineChecker(definition: CheckerDefinition): Checker {
       if (anomaly !== undefined && (typeof anomaly !== 'string' || anomaly === ''))
         throw new Error(`expected \`anomaly\` to be a name, got ${formatGiven(anomaly)}`);
       const validity = typeof valid === 'boolean' ? (valid ? 'valid' : 'invalid') : valid;
-      // Reports read the other fields of `details`, whose forms are internal.
-      const details = {
-        isCustom: true,
-        ...(anomaly !== undefined && { rule: anomaly }),
-        ...(evidence !== undefined && { evidence }),
-      };
-      return { checker: name, valid: validity, summary: found, details };
+      return attachEvidence(
+        { checker: name, valid: validity, summary: found },
+        { kind: 'custom', rule: anomaly, data: evidence },
+      );
     },
   });
 }

@@ -85,14 +85,8 @@ function buildVerdict(transactions: readonly Transaction[], { tallies }: Anomali
     violations: hasAllResults ? { lost, ...others, unpolled } : others,
     inconclusiveReasons,
     validSummary: `${polled} messages were polled, each at its offset${limits}`,
-    details: {
-      keys,
-      polled,
-      lost: lost.details(),
-      unpolled: unpolled.details(),
-      undrained: undrained.details(),
-      notChecked,
-    },
+    observations: { lost, unpolled, undrained },
+    details: { keys, polled, notChecked },
   });
 }
 

@@ -101,7 +101,8 @@ export function lock(options: LockOptions = {}): Checker {
         violations: { twoHolders, tokenOrder, staleWrites, lostLocks },
         inconclusiveReasons: listInconclusiveReasons(analysis),
         validSummary: `${acquired} acquisitions, one holder at a time${lapsed}${hasTokens ? ` (${tokens} tokens, ${writes} fenced writes)` : ''}`,
-        details: { acquired, tokens, writes, perhaps: perhaps.details() },
+        observations: { perhaps },
+        details: { acquired, tokens, writes },
       });
     },
   };

@@ -5,7 +5,7 @@ import { type OpEvent, isFaultEvent } from '../core/history/event.ts';
 import { isLargeInteger } from '../core/exact-json.ts';
 import { type History, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import type { Verdict } from '../core/verdict/verdict.ts';
+import { type Verdict, evidenceKey } from '../core/verdict/verdict.ts';
 import {
   createEventTimeFormatter,
   createTally,
@@ -15,6 +15,7 @@ import {
 } from './violations.ts';
 import { formatValue } from './models/value.ts';
 import { isCompaction } from './watch.ts';
+import { attachEvidence } from '../core/verdict/attach-evidence.ts';
 
 /** What the successful results of some operations must look like. */
 interface ResultShape {
@@ -187,5 +188,9 @@ async function checkOthers(
   // No isolation level allows a malformed result.
   const { levels: _, ...details } = others.details ?? {};
   const summary = `${first.message}; without that, ${others.summary}`;
-  return { ...others, summary, details: { ...details, malformed: malformed.details() } };
+  const added = { malformed: malformed.details() };
+  const combined = { ...others, summary, details: { ...details, ...added } };
+  const { [evidenceKey]: evidence } = others;
+  if (evidence === undefined) return combined;
+  return attachEvidence(combined, { ...evidence, groups: { ...evidence.groups, ...added } });
 }

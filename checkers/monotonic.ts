@@ -79,7 +79,8 @@ export function monotonic(options: MonotonicOptions = {}): Checker {
         violations: realTime === 'forbid' ? { inSession, inRealTime } : { inSession },
         inconclusiveReasons,
         validSummary: `the value never decreased in ${comparisons} comparisons`,
-        details: { judged: comparisons, inRealTime: inRealTime.details() },
+        observations: { inRealTime },
+        details: { judged: comparisons },
       });
     },
   };

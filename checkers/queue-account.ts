@@ -100,8 +100,8 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
     left: 0,
   };
   for (const own of groupByKey(operations).values()) checkQueue(account, own);
-  const { at: _at, countLate: _countLate, isUnbounded: _, unexpected, ...details } = account;
-  const { lost, duplicated } = account;
+  const { at: _at, countLate: _countLate, isUnbounded: _, ...counted } = account;
+  const { lost, duplicated, unexpected, ...details } = counted;
   return createVerdict({
     checker,
     violations: {
@@ -111,7 +111,8 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
     },
     inconclusiveReasons: listInconclusiveReasons(account, options),
     validSummary: summarize(account),
-    details: { ...details, lost: lost.details(), duplicated: duplicated.details() },
+    observations: { lost, duplicated },
+    details,
   });
 }
 

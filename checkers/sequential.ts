@@ -1,6 +1,6 @@
 import type { CheckContext, Checker } from '../core/verdict/checker.ts';
 import type { History } from '../core/history/history.ts';
-import type { Json, JsonObject } from '../core/json.ts';
+import type { JsonObject } from '../core/json.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { messageOf } from '../core/message-of.ts';
 import { attempt } from './attempt.ts';
@@ -14,6 +14,7 @@ import { buildProgram } from './sequential/program.ts';
 import { searchForOrder } from './sequential/search.ts';
 import { shrink } from './sequential/shrink.ts';
 import { describeAbort, createCheckSignal } from './work.ts';
+import { attachEvidence } from '../core/verdict/attach-evidence.ts';
 
 /** A search that branches at every step takes about ten seconds for this many steps. */
 const defaultMaxSteps = 5_000_000;
@@ -163,8 +164,10 @@ function buildInvalidVerdict(
       const all = failed.flatMap((part) => part.records());
       const failure = buildSequentialCounterexample(model, shrink(model, failed), all);
       const summary = `${because}: ${failure.summary}`;
-      const failures = [failure as unknown as Json];
-      return { ...base, summary, details: { ...details, failures } };
+      return attachEvidence(
+        { ...base, summary, details },
+        { kind: 'counterexamples', model: failure.model, failures: [failure] },
+      );
     },
     (reason) => {
       const summary = `${because}: ${describeUnexplained(null, reason)}`;

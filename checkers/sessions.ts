@@ -18,6 +18,8 @@ import { valueKey, formatValue } from './models/value.ts';
 import { findConflicts } from './sessions/blame.ts';
 import { type Edge, describeCycle, findViolation } from './sessions/cycle.ts';
 import { type Guarantee, buildEdges, guarantees } from './sessions/guarantees.ts';
+import { attachEvidence } from '../core/verdict/attach-evidence.ts';
+import { statements } from '../core/verdict/signatures.ts';
 
 export interface SessionsOptions {
   /** The initial value of every register. Default: null. */
@@ -155,7 +157,10 @@ function checkGuarantee(
   const mine = conflicts.filter((conflict) => conflict.includes(guarantee));
   if (mine.some((conflict) => conflict.length === 1)) {
     const summary = `broken: it requires that ${guaranteeSummaries[guarantee]}`;
-    return { checker: guarantee, valid: 'invalid', summary };
+    return attachEvidence(
+      { checker: guarantee, valid: 'invalid', summary },
+      { kind: 'statement', wording: statements[guarantee] },
+    );
   }
   const [together] = mine;
   if (together !== undefined) {

@@ -94,7 +94,6 @@ export function setFull(options: SetFullOptions & { readonly settleMs?: number }
         lostOnSomeReplicas: analysis.lostOnSomeReplicas,
         invisibleAtLeastNs: quantiles(invisibleNs),
         survivedAtLeastNs: quantiles(survivedNs),
-        stale: stale.details(),
       };
       const violations = {
         lost,
@@ -106,6 +105,7 @@ export function setFull(options: SetFullOptions & { readonly settleMs?: number }
         violations: staleReads === 'forbid' ? { ...violations, stale } : violations,
         inconclusiveReasons: listInconclusiveReasons(analysis),
         validSummary: `${invisibleNs.length} elements stayed in the set (${recovered} added without an acknowledgment, ${describeLateness(stale)}, ${neverRead} never read)`,
+        observations: { stale },
         details,
       });
     },

@@ -5,6 +5,8 @@ import type { Json, JsonObject } from '../core/json.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { hasUsableTimes } from './event-times.ts';
 import { keyName, formatValue } from './models/value.ts';
+import { attachEvidence } from '../core/verdict/attach-evidence.ts';
+import type { Example } from '../core/verdict/evidence.ts';
 
 /** A verdict keeps this many examples of each kind and counts the rest. */
 export const maxExamples = 16;
@@ -20,8 +22,11 @@ export interface HistoryViolation {
    * exposed the violation. Absent if the violation is not about particular operations.
    */
   readonly events?: readonly OpEvent[];
-  readonly evidence: JsonObject;
+  readonly evidence: ExampleFields;
 }
+
+/** The particulars of a violation. Reports understand those that `Example` names. */
+type ExampleFields = JsonObject & Omit<Example, 'words' | 'events' | 'transactions'>;
 
 /**
  * Counts violations of one kind and keeps the most severe, preferring the earlier of two equal ones.
@@ -30,8 +35,12 @@ export interface Tally {
   count(): number;
   add(violation: HistoryViolation): void;
   worst(): HistoryViolation | undefined;
-  /** `{ count, examples, leftOut }`, the worst examples first. */
-  details(): JsonObject;
+  /** The worst examples come first. */
+  details(): {
+    readonly count: number;
+    readonly examples: readonly (ExampleFields & Pick<Example, 'words' | 'events'>)[];
+    readonly leftOut: number;
+  };
 }
 
 /** Creates a counter for violations of one kind that keeps the most severe examples. */
@@ -75,6 +84,8 @@ export interface VerdictInput {
   readonly checker: string;
   /** The violations that make the verdict `invalid`, by kind, the most severe kind first. */
   readonly violations: Readonly<Record<string, Tally>>;
+  /** What is counted and shown even if it is not among the violations. */
+  readonly observations?: Readonly<Record<string, Tally>>;
   /** Reasons why the verdict is `unknown` if nothing was found. */
   readonly inconclusiveReasons: readonly string[];
   /** The summary of a `valid` verdict. */
@@ -129,9 +140,11 @@ function nameAnomaly(checker: string, kind: string): AnomalyName | null {
 export function createVerdict(input: VerdictInput): Verdict {
   const { checker, violations, inconclusiveReasons, validSummary } = input;
   const found = Object.entries(violations);
+  const counted = Object.entries({ ...input.observations, ...violations });
+  const groups = Object.fromEntries(counted.map(([kind, tally]) => [kind, tally.details()]));
   const details: JsonObject = {
     ...input.details,
-    ...Object.fromEntries(found.map(([kind, tally]) => [kind, tally.details()])),
+    ...groups,
     ...(inconclusiveReasons.length > 0
       ? { reservations: inconclusiveReasons.slice(0, maxExamples) }
       : {}),
@@ -145,12 +158,10 @@ export function createVerdict(input: VerdictInput): Verdict {
       .join(', ');
     const anomaly = nameAnomaly(checker, worstKind);
     const prefix = anomaly === null ? '' : `${anomaly}: `;
-    return {
-      checker,
-      valid: 'invalid',
-      summary: `${prefix}${worst.message} (${counts})`,
-      details: { ...details, worstKind, ...(anomaly !== null && { anomaly }) },
-    };
+    return attachEvidence(
+      { checker, valid: 'invalid', summary: `${prefix}${worst.message} (${counts})`, details },
+      { kind: 'examples', groups, worstKind, ...(anomaly !== null && { anomaly }) },
+    );
   }
   if (inconclusiveReasons.length > 0) {
     const summary = inconclusiveReasons.slice(0, maxExamples).join('; ');

@@ -8,7 +8,8 @@ import { Recording } from './links/recording.ts';
 import { type LinkedViolation, listLinkedViolations } from './links/violations.ts';
 import { findReproduction } from './reproduction.ts';
 import { type Records, type Scene, createScene } from './scene.ts';
-import { classifyFailure, hasOwnRule } from './failure-kind.ts';
+import { classifyFailure } from './failure-kind.ts';
+import { getVerdictEvidence } from './evidence/derive-evidence.ts';
 
 /**
  * Lists one cause for each distinct violation, the earliest first. Returns undefined unless the verdict
@@ -68,9 +69,10 @@ function describeViolation(violation: LinkedViolation): CauseViolation {
   };
 }
 
-function isRule({ finding, scene: { part, violation } }: LinkedViolation): boolean {
+function isRule({ finding, scene: { part } }: LinkedViolation): boolean {
   if (finding !== undefined) return finding.kind === 'anomaly';
-  return violation.kind === 'invariant' || hasOwnRule(part) || part.checker === 'log-patterns';
+  const { kind } = getVerdictEvidence(part);
+  return ['invariants', 'script', 'custom'].includes(kind) || part.checker === 'log-patterns';
 }
 
 /** A witness has the same name for everything that it cannot prove to be one of the standard anomalies. */

@@ -26,6 +26,8 @@ interface Shown {
   readonly toNs?: number;
 }
 
+const call = { process: 0, node: null, phase: 'ok', callNs: 1, returnNs: 2 };
+
 const failure = ({ sentence = 'x', violation, op = 'read', toNs = 5 }: Shown): JsonObject => ({
   key: '0',
   model: 'cas-register',
@@ -33,7 +35,7 @@ const failure = ({ sentence = 'x', violation, op = 'read', toNs = 5 }: Shown): J
   summary: sentence,
   stuck: [0],
   omitted: 0,
-  operations: [{ op }],
+  operations: [{ ...call, op, key: 0, input: null, output: null, label: op }],
   linearization: [],
   window: { fromNs: 1, toNs },
 });
@@ -81,16 +83,16 @@ describe('failureKindOf', () => {
   });
 
   it('names the transaction anomaly that makes the run invalid', () => {
+    const createCycle = (anomaly: string, ...times: readonly JsonObject[]): JsonObject => ({
+      anomaly,
+      summary: anomaly,
+      transactions: times.map((each) => ({ ...call, name: 'T', label: 'txn', ...each })),
+      dependencies: times.map(() => ({ kind: 'wr', why: 'it read that' })),
+    });
     const cycles = [
-      { anomaly: 'G2-item', transactions: [{ callNs: 1, returnNs: 2 }] },
-      {
-        anomaly: 'G1a',
-        transactions: [
-          { callNs: 3, returnNs: 90 },
-          { callNs: 50, returnNs: null },
-        ],
-      },
-    ] as unknown as readonly JsonObject[];
+      createCycle('G2-item', { callNs: 1, returnNs: 2 }),
+      createCycle('G1a', { callNs: 3, returnNs: 90 }, { callNs: 50, returnNs: null }),
+    ];
     const details = { consistency: 'read-committed', cycles, anomalies: { 'G2-item': 1, G1a: 1 } };
     const summary = 'T1 read 7 that T2 had aborted';
     expect(classifyFailure(invalid('list-append', summary, details))).toEqual({

@@ -1,11 +1,9 @@
-import type { Anomaly } from '../checkers/transactions/anomaly.ts';
-import { type Level, findRuledOutLevels } from '../checkers/transactions/levels.ts';
-import type { LinearizabilityFailure, TransactionCycle } from '../core/verdict/evidence.ts';
-import type { InvariantViolation } from '../core/protocol/invariant.ts';
-import { type JsonObject, isObject } from '../core/json.ts';
+import type { Evidence } from '../core/verdict/evidence.ts';
+import { isObject } from '../core/json.ts';
 import { type Verdict, findDecidingPart } from '../core/verdict/verdict.ts';
 import { dropTimestamp } from '../core/cluster/log-line.ts';
 import { tryParseExactJson } from '../core/exact-json.ts';
+import { getVerdictEvidence, listCounterexamples } from './evidence/derive-evidence.ts';
 
 /** What all failures of one kind have in common, regardless of values, nodes and times. */
 export interface FailureKind {
@@ -33,10 +31,15 @@ export function classifyFailure(verdict: Verdict): FailureKind | null {
   const deciding = findDecidingPart(verdict);
   if (deciding === null) return null;
   const { checker } = deciding;
-  const { what, atNs, summary = deciding.summary } = classifyEvidence(deciding);
-  const cause = deciding.details?.findingCause;
-  const signature = typeof cause === 'string' ? cause : `${checker}${what}`;
-  return { checker, signature, summary, atNs };
+  const evidence = getVerdictEvidence(deciding);
+  const [quoted] = listCounterexamples(deciding);
+  const endsNs = listEndsNs(evidence);
+  return {
+    checker,
+    signature: evidence.cause ?? formatSignature(deciding, evidence),
+    summary: quoted?.summary ?? deciding.summary,
+    atNs: endsNs.length === 0 ? null : Math.min(...endsNs),
+  };
 }
 
 /** Returns the signature of an invalid verdict, or null for another. */
@@ -44,79 +47,50 @@ export function getFailureSignature(verdict: Verdict): string | null {
   return classifyFailure(verdict)?.signature ?? null;
 }
 
-interface Classification {
-  /** The part of the signature after the checker's name. */
-  readonly what: string;
-  readonly atNs: number | null;
-  /** Present if the verdict's own sentence is about another failure. */
-  readonly summary?: string;
-}
-
-/** Each reader handles one form of evidence, and returns null for others. */
-function classifyEvidence(verdict: Verdict): Classification {
-  if (hasOwnRule(verdict)) return { what: `: ${nameRule(verdict)}`, atNs: null };
-  for (const reader of [findInvariantViolation, violationIn, anomalyIn, findingIn]) {
-    const found = reader(verdict, verdict.details ?? {});
-    if (found !== null) return found;
+function formatSignature({ checker, summary }: Verdict, evidence: Evidence): string {
+  switch (evidence.kind) {
+    case 'counterexamples':
+      return `${checker} ${evidence.model}`;
+    case 'cycles':
+    case 'examples':
+      return `${checker}: ${evidence.worstKind ?? classifyReason(summary)}`;
+    case 'invariants':
+      return `${checker}: ${evidence.violations[0]?.invariant}`;
+    case 'script':
+    case 'custom':
+      return `${checker}: ${evidence.rule ?? nameRule(summary)}`;
+    case 'statement':
+      return `${checker}: ${classifyReason(evidence.wording ?? summary)}`;
+    // Only results that were stored before findings were judged have these without a cause.
+    case 'crashes':
+    case 'exceptions':
+    case 'reports':
+      return `${checker}: ${classifyReason(summary)}`;
   }
-  return { what: `: ${classifyReason(verdict.summary)}`, atNs: null };
-}
-
-/** Whether a verdict says itself which failures are alike. */
-export function hasOwnRule(verdict: Verdict): boolean {
-  return isCustom(verdict) || typeof verdict.details?.rule === 'string';
-}
-
-export function isCustom({ details }: Verdict): boolean {
-  return details?.isCustom === true;
 }
 
 /** Any word of a user's sentence may tell two rules apart, and a bug that is listed twice is safer than a hidden one. */
-function nameRule({ summary, details }: Verdict): string {
-  if (typeof details?.rule === 'string') return details.rule;
+function nameRule(summary: string): string {
   return maskNumbersAndNodes(summary).replaceAll(/#(?:,? ?#)+/gu, '#');
 }
 
-function findInvariantViolation(_: Verdict, { breaches }: JsonObject): Classification | null {
-  const [first] = listOf(breaches) as readonly InvariantViolation[];
-  return first === undefined ? null : { what: `: ${first.invariant}`, atNs: first.timeNs };
+/** Lists when the failures of the worst kind were complete, as far as the evidence says. */
+function listEndsNs(evidence: Evidence): number[] {
+  if (evidence.kind === 'invariants')
+    return evidence.violations.slice(0, 1).map(({ timeNs }) => timeNs);
+  if (evidence.kind === 'counterexamples')
+    return evidence.failures.map(({ window }) => window.toNs);
+  if (evidence.kind !== 'cycles') return [];
+  return evidence.cycles
+    .filter(({ anomaly }) => anomaly === evidence.worstKind)
+    .map(({ transactions }) =>
+      Math.max(...transactions.map(({ callNs, returnNs }) => returnNs ?? callNs)),
+    );
 }
 
-function violationIn(_: Verdict, { failures }: JsonObject): Classification | null {
-  const all = listOf(failures) as readonly LinearizabilityFailure[];
-  const [first] = all;
-  if (first === undefined) return null;
-  const { model, summary } = first;
-  const atNs = Math.min(...all.map(({ window }) => window.toNs));
-  return { what: ` ${model}`, atNs, summary };
-}
-
-/** The anomalies of transactions are listed worst first. The level may allow some of them. */
-function anomalyIn(_: Verdict, details: JsonObject): Classification | null {
-  const { cycles, anomalies, consistency } = details;
-  if (typeof consistency !== 'string' || cycles === undefined) return null;
-  const anomaly = (Object.keys(anomalies ?? {}) as Anomaly[]).find((each) =>
-    findRuledOutLevels([each]).has(consistency as Level),
-  );
-  if (anomaly === undefined) return null;
-  const drawn = listOf(cycles) as readonly TransactionCycle[];
-  const own = drawn.filter((cycle) => cycle.anomaly === anomaly);
-  const ends = own.map(({ transactions }) =>
-    Math.max(...transactions.map(({ callNs, returnNs }) => returnNs ?? callNs)),
-  );
-  return { what: `: ${anomaly}`, atNs: ends.length === 0 ? null : Math.min(...ends) };
-}
-
-/** A checker that counts findings by kind names the worst. */
-function findingIn(_: Verdict, details: JsonObject): Classification | null {
-  const worst = details.worstKind;
-  return typeof worst !== 'string' || details[worst] === undefined
-    ? null
-    : { what: `: ${worst}`, atNs: null };
-}
-
-function listOf(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [];
+/** Whether a verdict is in the words of a custom checker. */
+export function isCustom(verdict: Verdict): boolean {
+  return getVerdictEvidence(verdict).kind === 'custom';
 }
 
 const maxLength = 240;

@@ -1,21 +1,18 @@
 // Reads the shrunk requests that a verdict of the workload `api` carries.
 import type { ApiScript } from '../whole-api/script.ts';
-import { isObject } from '../core/json.ts';
 import type { Reproduction } from '../core/verdict/cause.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import { filterItems, isString } from './evidence/json.ts';
+import { getVerdictEvidence } from './evidence/derive-evidence.ts';
 
-export function findReproduction({ details = {} }: Verdict): Reproduction | undefined {
-  const { requests, declaration } = details;
-  if (!isString(declaration)) return undefined;
-  return { requests: filterItems(requests, isString), declaration };
+export function findReproduction(verdict: Verdict): Reproduction | undefined {
+  const evidence = getVerdictEvidence(verdict);
+  return evidence.kind === 'script' ? evidence.reproduction : undefined;
 }
 
 /** Finds the steps of the violation with this summary. Default: the first one. */
 export function findScript(verdict: Verdict, summary?: string): ApiScript | undefined {
-  const flatten = (each: Verdict): Verdict[] => [each, ...(each.parts ?? []).flatMap(flatten)];
-  const scripted = flatten(verdict).filter(({ details }) => isObject(details?.script));
-  const found =
-    summary === undefined ? scripted[0] : scripted.find((each) => each.summary === summary);
-  return found?.details?.script as ApiScript | undefined;
+  const evidence = getVerdictEvidence(verdict);
+  if (evidence.kind === 'script' && (summary ?? verdict.summary) === verdict.summary)
+    return evidence.script as unknown as ApiScript;
+  return verdict.parts?.map((part) => findScript(part, summary)).find(Boolean);
 }

@@ -1,7 +1,6 @@
 import { collectFinalEvidence, isConclusive } from '../checkers/final-evidence.ts';
 import type { Checker, DeclaredCheckerOptions } from '../core/verdict/checker.ts';
 import { suggestWeakerGuarantee } from '../core/verdict/guarantee.ts';
-import type { JsonObject } from '../core/json.ts';
 import { type Verdict, findDecidingPart } from '../core/verdict/verdict.ts';
 import type { Plan } from '../core/run/run.ts';
 import type { Settings } from '../core/options/settings.ts';
@@ -24,6 +23,7 @@ import type { Completed } from '../core/options/option.ts';
 import { defaultDeadlineMs } from '../runner/phases/settle.ts';
 import { doubtUndeclared } from './undeclared.ts';
 import type { RunOption, RunOptionTable } from './run-option.ts';
+import { listCounterexamples } from '../diagnosis/evidence/derive-evidence.ts';
 
 /**
  * The options of `dtest check` that state a guarantee, as options of a run. Campaigns do not vary
@@ -248,8 +248,7 @@ export function createChecker(plan: Plan, workload: Workload): Checker {
 
 /** A single node has no replica that could lag, so there the history must prove that a read was only stale. */
 function mayBeLag(verdict: Verdict, { nodes }: Plan): boolean {
-  const failures = (findDecidingPart(verdict)?.details?.failures ?? []) as readonly JsonObject[];
-  return failures.every(
+  return listCounterexamples(findDecidingPart(verdict) ?? verdict).every(
     ({ anomaly }) => anomaly === 'stale read' || (nodes > 1 && anomaly !== 'duplicate'),
   );
 }

@@ -1,5 +1,9 @@
 import { anomalyNames } from '../../core/verdict/anomaly.ts';
-import type { LinearizabilityFailure, Linearization } from '../../core/verdict/evidence.ts';
+import type {
+  Evidence,
+  LinearizabilityFailure,
+  Linearization,
+} from '../../core/verdict/evidence.ts';
 import type { Model } from '../models/model.ts';
 import { partitionByKey } from '../models/value.ts';
 
@@ -20,6 +24,12 @@ export interface LinearizabilityEvidence {
   readonly unknownKeys: readonly string[];
   /** The number of partitions that each algorithm decided. */
   readonly algorithms: Readonly<Record<string, number>>;
+}
+
+export function toEvidence({ failures }: LinearizabilityEvidence): Evidence {
+  const [first] = failures;
+  if (first === undefined) return { kind: 'statement' };
+  return { kind: 'counterexamples', model: first.model, failures };
 }
 
 export const maxFailures = 8;

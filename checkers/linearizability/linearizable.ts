@@ -1,7 +1,7 @@
 import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
 import type { History } from '../../core/history/history.ts';
 import type { JsonObject } from '../../core/json.ts';
-import { type Verdict, mergeValidity } from '../../core/verdict/verdict.ts';
+import { type Verdict, evidenceKey, mergeValidity } from '../../core/verdict/verdict.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { attempt } from '../attempt.ts';
 import type { Model } from '../models/model.ts';
@@ -9,7 +9,12 @@ import { describeAbort, createCheckSignal } from '../work.ts';
 import type { Algorithm } from './algorithm.ts';
 import { decidePartitions, findUndecided, type Decisions } from './decide-partitions.ts';
 import type { Decision } from './decider.ts';
-import { type LinearizabilityEvidence, namePartitions, validSummary } from './evidence.ts';
+import {
+  type LinearizabilityEvidence,
+  namePartitions,
+  toEvidence,
+  validSummary,
+} from './evidence.ts';
 import { explainFailedPartitions } from './failures.ts';
 import { findLinearizations } from './linearization.ts';
 import { type FailedCas, type Partition, partitionHistory } from './partition.ts';
@@ -106,6 +111,9 @@ async function checkLinearizability(
     },
     get details() {
       return details() as unknown as JsonObject;
+    },
+    get [evidenceKey]() {
+      return toEvidence(details());
     },
   };
 }

@@ -3,12 +3,12 @@
 import type { Op, OpEvent } from '../../core/history/event.ts';
 import { type Operation, historyOf } from '../../core/history/history.ts';
 import type { CheckContext } from '../../core/verdict/checker.ts';
-import type { LinearizabilityFailure } from '../../core/verdict/evidence.ts';
 import { linearizable } from '../linearizability/index.ts';
 import { createBundledModel } from '../models/index.ts';
 import { valueKey } from '../models/value.ts';
 import { successOf } from '../violations.ts';
 import type { Access, SplitOperation } from './accesses.ts';
+import { evidenceKey } from '../../core/verdict/verdict.ts';
 
 /** Accesses of an operation that take effect at one moment. */
 export interface Part {
@@ -107,7 +107,8 @@ async function findOrder(
     .map((event, index) => ({ ...event, index, timeNs: index }));
   const verdict = await linearizable(createBundledModel(model)).check(historyOf(ordered), context);
   if (verdict.valid === 'valid') return { conflicts: [] };
-  const failures = (verdict.details?.failures ?? []) as unknown as LinearizabilityFailure[];
+  const { [evidenceKey]: evidence } = verdict;
+  const failures = evidence?.kind === 'counterexamples' ? evidence.failures : [];
   const conflicts = failures.flatMap(({ operations, stuck }) => {
     const involved = operations.map(({ process }) => parts[process] as Part);
     const culprit = involved[stuck.at(-1) ?? -1];

@@ -1,8 +1,8 @@
 import type { Checker } from '../../core/verdict/checker.ts';
-import type { TransactionCycle } from '../../core/verdict/evidence.ts';
+import type { Evidence, TransactionCycle } from '../../core/verdict/evidence.ts';
 import type { History } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Validity, Verdict } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
 import { maxExamples, inconclusive } from '../violations.ts';
 import { type Work, runToCompletion, runWithinLimits } from '../work.ts';
@@ -19,6 +19,7 @@ import {
   weakLevels,
 } from './weak-levels.ts';
 import { createWeakExplainer } from './weak-explainer.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 
 export interface IsolationOptions {
   /** The level that the system guarantees: one of `weakLevels`. Default: `causal`. */
@@ -78,37 +79,34 @@ function buildVerdict(
   const { count, outcome: how } = registers.transactions;
   const committed = how.reduce((sum, each) => sum + (each === outcome.ok ? 1 : 0), 0);
   const reached = holds === null ? -1 : weakLevels.indexOf(holds);
-  const evidence =
+  const explanation =
     violation === null
       ? null
       : attempt(
           () => explainViolation(registers, violation, maxSteps),
-          (reason) => ({ words: `the evidence could not be computed: ${reason}`, details: {} }),
+          (reason): Explanation => ({ words: `the evidence could not be computed: ${reason}` }),
         );
   const details: JsonObject = {
     consistency: expectedLevel,
     strongest: holds,
     levels: Object.fromEntries(weakLevels.map((level, at) => [level, at <= reached])),
     transactions: { committed, all: count },
-    ...evidence?.details,
+    ...(explanation?.evidence && { violated: violation?.level }),
   };
+  const { words = '', evidence = { kind: 'statement' } } = explanation ?? {};
   const strongest = holds === null ? '' : `; ${holds} holds`;
-  const checker = 'isolation';
+  const conclude = (valid: Validity, summary: string): Verdict =>
+    attachEvidence({ checker: 'isolation', valid, summary, details }, evidence);
   if (reached < weakLevels.indexOf(expectedLevel)) {
-    const summary = `not ${violation?.level ?? expectedLevel}: ${evidence?.words ?? ''}${strongest}`;
-    return { checker, valid: 'invalid', summary, details };
+    const summary = `not ${violation?.level ?? expectedLevel}: ${words}${strongest}`;
+    return conclude('invalid', summary);
   }
   if (!registers.transactions.microKind.includes(micro.read)) {
     const summary = 'no transaction with a read is known to have committed';
-    return { checker, valid: 'unknown', summary, details };
+    return conclude('unknown', summary);
   }
-  const more = violation === null ? '' : `; ${violation.level} does not: ${evidence?.words ?? ''}`;
-  return {
-    checker,
-    valid: 'valid',
-    summary: `${committed} transactions, ${holds} holds${more}`,
-    details,
-  };
+  const more = violation === null ? '' : `; ${violation.level} does not: ${words}`;
+  return conclude('valid', `${committed} transactions, ${holds} holds${more}`);
 }
 
 /** The anomaly name for a cycle that needs the edges that a level adds. */
@@ -121,7 +119,7 @@ const anomalyOfLevel: Readonly<Record<WeakLevel, string>> = {
 interface Explanation {
   /** The worst violation in a sentence. */
   readonly words: string;
-  readonly details: JsonObject;
+  readonly evidence?: Evidence;
 }
 
 function explainViolation(
@@ -129,14 +127,15 @@ function explainViolation(
   violation: WeakViolation,
   maxSteps: number,
 ): Explanation {
-  const { faulty, level } = violation;
+  const { faulty } = violation;
   if (faulty.length === 0) return explainCycles(registers, violation, maxSteps);
   const examples = faulty.slice(0, maxExamples).map((each) => ({
     anomaly: each.fault === 'unrepeatable' ? 'non-repeatable-read' : each.fault,
     words: describeFaultyRead(registers, each),
   }));
   const reads = { count: faulty.length, examples, leftOut: faulty.length - examples.length };
-  return { words: examples[0]?.words ?? '', details: { violated: level, faultyReads: reads } };
+  const words = examples[0]?.words ?? '';
+  return { words, evidence: { kind: 'statement', groups: { faultyReads: reads }, quoted: words } };
 }
 
 function explainCycles(
@@ -156,11 +155,16 @@ function explainCycles(
       return ordered ? { ...evidence, anomaly: anomalyOfLevel[level] } : evidence;
     });
   const [first] = cycles;
-  const details = { violated: level, cycles: cycles as unknown as JsonObject[] };
-  if (first === undefined) return { words: 'its order has a cycle', details };
+  if (first === undefined)
+    return { words: 'its order has a cycle', evidence: { kind: 'statement', cycles } };
   const { anomaly, summary, transactions } = first;
   return {
     words: `${anomaly}: ${transactions.length} transactions form a cycle in which each must precede the next`,
-    details: { ...details, worstKind: anomaly, [anomaly]: { examples: [{ words: summary }] } },
+    evidence: {
+      kind: 'examples',
+      worstKind: anomaly,
+      groups: { [anomaly]: { examples: [{ words: summary }] } },
+      cycles,
+    },
   };
 }

@@ -1,7 +1,7 @@
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { History } from '../../core/history/history.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Json } from '../../core/json.ts';
+import { type Verdict, evidenceKey } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
 import { maxExamples, inconclusive } from '../violations.ts';
 import { formatValue } from '../models/value.ts';
@@ -39,6 +39,7 @@ import { type VersionReason, createVersionEdges, versionReasons } from './versio
 import type { Accesses } from './weak-order.ts';
 import { addLevelsThatHold } from './weaker-levels.ts';
 import { findWriteCycles } from './write-cycles.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 
 /** Assumptions that a user may make about a database, named as in Elle. */
 export const assumptions = {
@@ -290,14 +291,16 @@ function withInferred(
   { transactions }: Registers,
   { found, explainer }: { readonly found: FoundCycles; readonly explainer: Explainer },
 ): Verdict {
-  const drawn = (verdict.details?.cycles ?? []) as readonly JsonObject[];
+  const { [evidenceKey]: evidence } = verdict;
+  if (evidence?.kind !== 'cycles') return verdict;
+  const drawn = evidence.cycles;
   const more = found.inferred.slice(0, maxExamples - drawn.length).flatMap((each) =>
     attempt(
-      () => [cycleEvidence(transactions, explainer, each) as unknown as JsonObject],
+      () => [cycleEvidence(transactions, explainer, each)],
       () => [],
     ),
   );
-  return { ...verdict, details: { ...verdict.details, cycles: [...drawn, ...more] } };
+  return attachEvidence(verdict, { ...evidence, cycles: [...drawn, ...more] });
 }
 
 /** Adds the proof to a valid verdict. If there is no order, the verdict is invalid. */

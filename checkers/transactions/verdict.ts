@@ -1,6 +1,6 @@
-import type { TransactionCycle } from '../../core/verdict/evidence.ts';
+import type { ExampleGroups, TransactionCycle } from '../../core/verdict/evidence.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Validity, Verdict } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
 import { maxExamples } from '../violations.ts';
 import {
@@ -22,6 +22,7 @@ import {
   findWeakestLevels,
 } from './levels.ts';
 import { type Transactions, outcome } from './transaction.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 
 /** Collects anomalies: counts all of them and describes the first few of each kind. */
 export interface Anomalies {
@@ -109,7 +110,14 @@ export function createTransactionVerdict(input: TransactionVerdictInput): Verdic
       .filter(isForbidden)
       .map((anomaly) => `the search for ${anomaly} ran out of steps`),
   ].slice(0, maxExamples);
-  const details = buildDetails(input, found, { drawn, inconclusiveReasons });
+  const groups = Object.fromEntries(
+    [...found].map(([anomaly, own]) => [anomaly, describeTally(transactions, anomaly, own)]),
+  );
+  const conclude = (valid: Validity, summary: string, worstKind?: Anomaly): Verdict =>
+    attachEvidence(
+      { checker, valid, summary, details: buildDetails(input, found, inconclusiveReasons) },
+      { kind: 'cycles', cycles: drawn, groups, worstKind },
+    );
   const counts = [...found].map(([anomaly, { count }]) => `${anomaly}: ${count}`).join(', ');
   const worst = [...found].find(([anomaly]) => isForbidden(anomaly));
   if (worst !== undefined) {
@@ -119,17 +127,17 @@ export function createTransactionVerdict(input: TransactionVerdictInput): Verdic
     const isDrawn = drawn.some(({ summary }) => summary === example);
     const words = example === undefined || isDrawn ? describeAnomaly(anomaly) : example;
     const summary = `not ${consistency}, ${anomaly}: ${words} (${counts})`;
-    return { checker, valid: 'invalid', summary, details: { ...details, worstKind: anomaly } };
+    return conclude('invalid', summary, anomaly);
   }
   const others =
     found.size === 0 ? 'no anomaly' : `no anomaly that ${consistency} forbids (${counts})`;
   if (inconclusiveReasons.length > 0) {
     const summary = [...inconclusiveReasons, ...(found.size === 0 ? [] : [others])].join('; ');
-    return { checker, valid: 'unknown', summary, details };
+    return conclude('unknown', summary);
   }
   const { ok, info } = countOutcomes(transactions);
   const summary = `${ok} committed and ${info} indeterminate transactions, and ${others}`;
-  return { checker, valid: 'valid', summary, details };
+  return conclude('valid', summary);
 }
 
 /** Longer cycles are described by their first steps, and not rendered. */
@@ -168,17 +176,10 @@ function collectCycles(input: TransactionVerdictInput): readonly TransactionCycl
 function buildDetails(
   { transactions, consistency, details }: TransactionVerdictInput,
   found: ReadonlyMap<Anomaly, AnomalyTally>,
-  more: {
-    readonly drawn: readonly TransactionCycle[];
-    readonly inconclusiveReasons: readonly string[];
-  },
+  inconclusiveReasons: readonly string[],
 ): JsonObject {
   const out = findRuledOutLevels(found.keys());
   const left = findLevelsLeft(found.keys());
-  const described = [...found].map(([anomaly, own]) => [
-    anomaly,
-    describeTally(transactions, anomaly, own),
-  ]);
   return {
     ...details,
     consistency,
@@ -189,9 +190,7 @@ function buildDetails(
       ruledOut: [...out],
       strongestLeft: findStrongestLevels(left),
     },
-    cycles: more.drawn as unknown as JsonObject[],
-    ...(Object.fromEntries(described) as JsonObject),
-    ...(more.inconclusiveReasons.length > 0 ? { reservations: more.inconclusiveReasons } : {}),
+    ...(inconclusiveReasons.length > 0 ? { reservations: inconclusiveReasons } : {}),
   };
 }
 
@@ -209,7 +208,7 @@ function describeTally(
   transactions: Transactions,
   anomaly: Anomaly,
   { count, examples }: AnomalyTally,
-): JsonObject {
+): ExampleGroups[string] & Readonly<Record<string, unknown>> {
   return {
     means: describeAnomaly(anomaly),
     rulesOut: findWeakestLevels(findRuledOutLevels([anomaly])),

@@ -2,11 +2,11 @@
 import { statSync } from 'node:fs';
 import { minRecordedOperations } from '../../histories/record.ts';
 import { unwritten } from '../../checkers/linearizability/explain/contradiction.ts';
-import type { JsonObject } from '../../core/json.ts';
 import type { CheckedFile } from './check-source.ts';
 import { isInputError } from '../../histories/check/input-errors.ts';
 import { type Ambiguity, ifSo } from '../../histories/mapping/ambiguity.ts';
 import { compareReadings } from '../../histories/review/compare-readings.ts';
+import { listCounterexamples } from '../../diagnosis/evidence/derive-evidence.ts';
 
 /** The trial copies all files. */
 const maxJoinedBytes = 64 * 1024 * 1024;
@@ -47,9 +47,8 @@ export async function reviewSeparateFiles(
   return files.map((file) => (isExplained(file) ? markAsPart(file) : file));
 }
 
-function lacksWrites({ verdict: { details } }: CheckedFile): boolean {
-  const failures = (details?.failures ?? []) as readonly JsonObject[];
-  return failures.some((each) => each.violation === unwritten);
+function lacksWrites({ verdict }: CheckedFile): boolean {
+  return listCounterexamples(verdict).some((each) => each.violation === unwritten);
 }
 
 /** Saved runs are complete, and pipes cannot be read again. */

@@ -11,6 +11,7 @@ import { findSavedWorkload } from '../shared/saved-data/saved-paths.ts';
 import { createBudget } from '../../plan/options/budget.ts';
 import { findSymptom, hasSameSymptom } from '../../diagnosis/evidence/symptom.ts';
 import type { FailedRun, ShrinkWork } from './failed-run.ts';
+import { isCustom } from '../../diagnosis/failure-kind.ts';
 
 /** The file in a run's directory that holds its shrunk history. */
 export const shrunkFile = 'shrunk.jsonl';
@@ -108,7 +109,7 @@ export async function shrinkFailingHistory(
  */
 function findCustomMessage(verdict: Verdict): string | undefined {
   const part = findDecidingPart(verdict);
-  return part?.details?.isCustom === true ? part.summary : undefined;
+  return part !== null && isCustom(part) ? part.summary : undefined;
 }
 
 /** What every candidate must satisfy. */

@@ -1,11 +1,136 @@
 import type { AnomalyName } from './anomaly.ts';
 import type { Key, OpName, RawExchange } from '../history/event.ts';
-import type { Json } from '../json.ts';
+import type { Json, JsonObject } from '../json.ts';
+import type { InvariantViolation } from '../protocol/invariant.ts';
+import type { Reproduction } from './cause.ts';
 
-/**
- * The evidence that checkers put into a verdict's `details` for reports: `failures` holds
- * `LinearizabilityFailure`s, and `cycles` holds `TransactionCycle`s. Both are plain data.
- */
+/** What a verdict rests on. Signatures, causes and reports are derived from this, and not from its summary. */
+export type Evidence = CommonEvidence &
+  (
+    | {
+        readonly kind: 'counterexamples';
+        readonly model: string;
+        /** The summary quotes the first. */
+        readonly failures: readonly LinearizabilityFailure[];
+      }
+    | {
+        /** The anomalies of transactions, including those that the isolation level allows. */
+        readonly kind: 'cycles';
+        readonly cycles: readonly TransactionCycle[];
+        /** The worst of `groups` that the level forbids. Absent if it allows all. */
+        readonly worstKind?: string | undefined;
+      }
+    | {
+        readonly kind: 'examples';
+        /** The name of the most severe of `groups`. */
+        readonly worstKind: string;
+        /** The dependencies of the examples that are cycles. */
+        readonly cycles?: readonly TransactionCycle[];
+      }
+    | { readonly kind: 'invariants'; readonly violations: readonly InvariantViolation[] }
+    | {
+        readonly kind: 'crashes';
+        /** The earliest first. */
+        readonly crashes: readonly EvidenceCrash[];
+        readonly site: ViolationSite;
+      }
+    | { readonly kind: 'exceptions'; readonly thrown: readonly EvidenceException[] }
+    | {
+        /** Status reports that contradict each other, the earlier first. */
+        readonly kind: 'reports';
+        readonly reports: readonly EvidenceReport[];
+        readonly site: ViolationSite;
+        readonly advice: string | undefined;
+      }
+    | {
+        /** Requests that break a rule, shrunk to those that are needed. */
+        readonly kind: 'script';
+        readonly rule: string;
+        readonly site: ViolationSite;
+        readonly reproduction: Reproduction;
+        /** The steps with which a replay repeats the requests. */
+        readonly script: JsonObject;
+      }
+    | {
+        /** What a custom checker returned as `anomaly` and `evidence`. */
+        readonly kind: 'custom';
+        readonly rule?: string | undefined;
+        readonly data?: Json | undefined;
+      }
+    | {
+        /** Any other verdict, such as that on an outage. */
+        readonly kind: 'statement';
+        /** One of `statements`. Default: the summary. */
+        readonly wording?: string;
+        readonly site?: ViolationSite;
+        readonly cycles?: readonly TransactionCycle[];
+        /** The sentence of the example or the cycle that the summary quotes. */
+        readonly quoted?: string | undefined;
+      }
+  );
+
+interface CommonEvidence {
+  /** The violations that the checker has counted. */
+  readonly groups?: ExampleGroups;
+  /** The standard name of the worst of them, if it has one. */
+  readonly anomaly?: string;
+  /** The signature of the judged finding that the verdict reports. Absent for a checker's own verdict. */
+  readonly cause?: string;
+}
+
+/** By kind of violation, its worst examples. A group may have further fields, such as its count. */
+export type ExampleGroups = Readonly<Record<string, { readonly examples: readonly Example[] }>>;
+
+/** One violation. It may have further fields, which only `results.json` and the page show. */
+export interface Example {
+  /** One sentence without a full stop. */
+  readonly words: string;
+  /** The reasoning that does not fit in that sentence. */
+  readonly proof?: Json;
+  readonly node?: Json;
+  /** The value that it is about. */
+  readonly value?: Json;
+  /** Present if `value` is a sum outside its bounds, and so no value that anything wrote. */
+  readonly least?: Json;
+  /** The elements of a list that it is about. */
+  readonly list?: { readonly key: Json; readonly elements: readonly Json[] };
+  /** The index of an event of each operation that it names. The last one exposed it. */
+  readonly events?: readonly number[];
+  readonly transactions?: readonly Omit<EvidenceTransaction, 'name' | 'label'>[];
+}
+
+/** The name, the place and the time of a violation that no operation exposed. */
+export interface ViolationSite {
+  readonly anomaly?: string | undefined;
+  readonly key?: Key;
+  readonly node?: string | undefined;
+  readonly atNs?: number | undefined;
+}
+
+export interface EvidenceCrash {
+  /** The line of the log that says why it ended, or an empty string. */
+  readonly cause: string;
+  readonly summary: string;
+  readonly log: readonly string[];
+  readonly atNs?: number | null | undefined;
+  readonly code?: number | null | undefined;
+  readonly failedAfterHealing?: boolean | undefined;
+  readonly stack?: readonly Readonly<Record<'name' | 'location' | 'origin', string>>[] | undefined;
+}
+
+export interface EvidenceException {
+  readonly node: string;
+  readonly stack: string;
+  /** What the node was handling, as JSON. */
+  readonly input: string;
+}
+
+export interface EvidenceReport {
+  readonly node: string;
+  readonly timeNs: number;
+  /** Its content, such as `leader in term 4`. */
+  readonly text: string;
+}
 
 /**
  * A minimized counterexample: the operations on one key that the violation needs, up to the

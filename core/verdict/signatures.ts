@@ -31,6 +31,12 @@ export const signatures = {
   isolatedLeaderKept: 'the cluster replaces a killed leader, but not one that is cut off',
   endlessShutdown: 'a process did not end after SIGTERM',
   deadlock: 'a node hangs at a lock that is never released',
+  noFinalSuccess: 'liveness: none of # operations succeeded after all faults were healed',
+  pause: 'liveness: from # s on, no operation succeeded for # s, although a majority was healthy',
+  unansweredOperations:
+    'liveness: from # s on, running nodes left # of # operations without an answer, long after other nodes had stopped',
+  leaderChurn:
+    'liveness: from # s on, the leader changed # times in # s, although a majority was healthy',
 
   // Failures of a process.
   crash: (reason: string, place?: string): string =>
@@ -43,6 +49,33 @@ export const signatures = {
   survivedRuntimeError: (message: string): string => `a node survived a runtime error: ${message}`,
   stoppedAfterRuntimeError: (message: string): string =>
     `a node stopped serving after a runtime error: ${message}`,
+} as const;
+
+/**
+ * What follows the checker's name in the signature of a verdict that has no examples. `classifyFailure`
+ * masks the values in the arguments.
+ */
+export const statements = {
+  dataLoss: (report: string, write: string, error: string): string =>
+    `data loss: ${report} reported that data is gone, although a ${write} had been acknowledged: ${error}`,
+  lastingSplitBrain: (shard: string): string =>
+    `split brain: nodes claimed to lead${shard} since # s, and still # s after all faults were healed`,
+  lostRequests:
+    'the healed cluster loses concurrent requests: in # of # rounds, an operation timed out and then succeeded alone, and no success took over # ms',
+  failingOperation: (operation: string): string =>
+    `no ${operation} succeeded within # s on the healed and idle cluster`,
+  overlappingBudgets: (names: string): string =>
+    `the PodDisruptionBudgets ${names} select the pod of a node, so Kubernetes refuses to evict it and every drain blocks; let only one select it`,
+  emptyBudget: (name: string): string =>
+    `the PodDisruptionBudget ${name} selects no pod, and no other protects the pods that were evicted; correct its selector`,
+  'monotonic-reads':
+    'broken: it requires that no process read an older value than it had read before',
+  'read-your-writes':
+    'broken: it requires that no process read an older value than it had written before',
+  'monotonic-writes':
+    'broken: it requires that every process saw the writes of each process in their order',
+  'writes-follow-reads':
+    'broken: it requires that every process that saw a write also saw what its writer had read before',
 } as const;
 
 /** The first part of `signatures.fatalSignal`. */

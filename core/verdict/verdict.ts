@@ -1,4 +1,8 @@
 import type { JsonObject } from '../json.ts';
+import type { Evidence } from './evidence.ts';
+
+/** @internal A symbol, so that JSON has the evidence only once, in `details`. */
+export const evidenceKey: unique symbol = Symbol('evidence');
 
 /** `unknown` means that the search gave up, or that the run proved nothing. */
 export type Validity = 'valid' | 'invalid' | 'unknown';
@@ -12,6 +16,8 @@ export interface Verdict {
   readonly summary: string;
   /** Counts and evidence as plain data, for `results.json` and the report. */
   readonly details?: JsonObject;
+  /** @internal @hidden Set by `attachEvidence`, and read with `getVerdictEvidence`. */
+  readonly [evidenceKey]?: Evidence;
   /** The verdicts that were merged into this one. */
   readonly parts?: readonly Verdict[];
 }

@@ -1,16 +1,29 @@
-/** Guards for the evidence in a verdict's details. Malformed evidence is ignored, so that no diagram shows a guess. */
+/** Guards for the evidence in a verdict's details. */
 
 import { anomalyNames } from '../../core/verdict/anomaly.ts';
 import type { RawExchange } from '../../core/history/event.ts';
 import type {
+  EvidenceCrash,
+  EvidenceException,
   EvidenceOperation,
+  EvidenceReport,
   EvidenceTransaction,
+  Example,
   LinearizabilityFailure,
   TransactionCycle,
 } from '../../core/verdict/evidence.ts';
 import type { InvariantViolation } from '../../core/protocol/invariant.ts';
 import { type Json, isObject } from '../../core/json.ts';
-import { isFiniteNumber, isString, listOf, nullable, objectOf, oneOf, optional } from './json.ts';
+import {
+  isFiniteNumber,
+  isList,
+  isString,
+  listOf,
+  nullable,
+  objectOf,
+  oneOf,
+  optional,
+} from './json.ts';
 
 /** Reads the request and response of an event. An imported history may have anything in that field. */
 export function readRaw(value: unknown): RawExchange | undefined {
@@ -31,7 +44,6 @@ const callFields = {
   phase: oneOf('ok', 'info', 'fail'),
   callNs: isFiniteNumber,
   returnNs: nullable(isFiniteNumber),
-  label: isString,
 };
 
 function returnsAfterCall({ callNs, returnNs }: EvidenceOperation | EvidenceTransaction): boolean {
@@ -41,6 +53,7 @@ function returnsAfterCall({ callNs, returnNs }: EvidenceOperation | EvidenceTran
 const isOperation = objectOf<Omit<EvidenceOperation, 'raw'>>(
   {
     ...callFields,
+    label: isString,
     op: isString,
     key: nullable((value) => isString(value) || isFiniteNumber(value)),
     input: isJson,
@@ -76,7 +89,10 @@ export const isCycle = objectOf<TransactionCycle>(
     anomaly: isString,
     summary: isString,
     transactions: listOf(
-      objectOf<EvidenceTransaction>({ ...callFields, name: isString }, returnsAfterCall),
+      objectOf<EvidenceTransaction>(
+        { ...callFields, name: isString, label: isString },
+        returnsAfterCall,
+      ),
     ),
     dependencies: listOf(
       objectOf({ kind: oneOf('ww', 'wr', 'rw', 'process', 'realtime'), why: isString }),
@@ -91,4 +107,33 @@ export const isInvariantViolation = objectOf<InvariantViolation>({
   node: optional(isString),
   timeNs: isFiniteNumber,
   summary: isString,
+});
+
+export const isExample = objectOf<Omit<Example, 'proof' | 'node' | 'value' | 'least'>>({
+  words: isString,
+  list: optional(objectOf({ key: isJson, elements: isList })),
+  events: optional(listOf(isFiniteNumber)),
+  transactions: optional(listOf(objectOf(callFields))),
+});
+
+export const isCrash = objectOf<EvidenceCrash>({
+  cause: isString,
+  summary: isString,
+  log: listOf(isString),
+  atNs: optional(nullable(isFiniteNumber)),
+  code: optional(nullable(isFiniteNumber)),
+  failedAfterHealing: optional(oneOf(true, false)),
+  stack: optional(listOf(objectOf({ name: isString, location: isString, origin: isString }))),
+});
+
+export const isThrown = objectOf<EvidenceException>({
+  node: isString,
+  stack: isString,
+  input: isString,
+});
+
+export const isReport = objectOf<EvidenceReport>({
+  node: isString,
+  timeNs: isFiniteNumber,
+  text: isString,
 });

@@ -1,24 +1,27 @@
 import type {
+  Evidence,
   EvidenceOperation,
+  Example,
   LinearizabilityFailure,
   TransactionCycle,
+  ViolationSite,
 } from '../../core/verdict/evidence.ts';
 import type { Operation } from '../../core/history/history.ts';
 import type { InvariantViolation } from '../../core/protocol/invariant.ts';
-import { type Json, type JsonObject, isObject } from '../../core/json.ts';
+import type { Json } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { isCycle, isFailure, isInvariantViolation } from './guards.ts';
-import { filterItems, isFiniteNumber, isList, isString, parseName } from './json.ts';
+import { isString, parseName } from './json.ts';
 import type { Access } from './accesses.ts';
+import { getVerdictEvidence, listCounterexamples } from './derive-evidence.ts';
 
-/** One violation in the details of a verdict, in the same terms for every checker. */
+/** One violation in the evidence of a verdict, in the same terms for every checker. */
 export type Violation = UnnumberedViolation & {
   /** Tells it from the other violations of its verdict. */
   readonly id: string;
 };
 
 type UnnumberedViolation = {
-  /** The field of the details that lists it and the others of its kind. */
+  /** The name of the list that has it and the others of its kind. */
   readonly field: string;
   readonly anomaly: string;
   readonly summary: string;
@@ -56,36 +59,40 @@ export function listViolations(verdict: Verdict): Violation[] {
   return collectViolations(verdict).map((each, at) => ({ ...each, id: String(at) }));
 }
 
-function collectViolations({
-  checker,
-  valid,
-  details = {},
-  parts = [],
-}: Verdict): UnnumberedViolation[] {
+function collectViolations(verdict: Verdict): UnnumberedViolation[] {
+  const { checker, valid, parts = [] } = verdict;
+  const evidence = getVerdictEvidence(verdict);
   return [
-    ...filterItems(details.breaches, isInvariantViolation).map(fromInvariant),
-    ...filterItems(details.failures, isFailure).map((each) => fromFailure(each, checker)),
-    ...filterItems(details.cycles, isCycle).map(fromCycle),
-    ...(valid === 'invalid' ? listExamples(details) : []),
+    ...(evidence.kind === 'invariants' ? evidence.violations.map(fromInvariant) : []),
+    ...listCounterexamples(verdict).map((each) => fromFailure(each, checker)),
+    ...('cycles' in evidence ? evidence.cycles.map(fromCycle) : []),
+    ...(valid === 'invalid' ? listExamples(evidence) : []),
     ...parts.flatMap(collectViolations),
   ];
 }
-
-/** The lists of checkers that have only one, and so name no `worstKind`. */
-const soleFields = ['breaches', 'failures', 'faultyReads'];
 
 /** Finds the violation that a verdict's summary is about: the first of its worst kind. */
 export function findWorstViolation(
   part: Verdict,
   all: readonly Violation[],
 ): Violation | undefined {
-  return (
-    all.find(({ field }) => field === part.details?.worstKind) ??
-    all.find(({ field }) => soleFields.includes(field)) ??
-    // One cycle can be an example of several anomalies. The summary names one of them.
-    all.find(({ field, summary }) => part.summary.includes(`${field}: ${summary}`)) ??
-    all.find(({ summary }) => part.summary.includes(summary))
-  );
+  const evidence = getVerdictEvidence(part);
+  switch (evidence.kind) {
+    case 'counterexamples':
+    case 'invariants':
+      return all[0];
+    case 'cycles':
+    case 'examples':
+      return all.find(({ field }) => field === evidence.worstKind);
+    case 'statement':
+      return all.find(({ summary }) => summary === evidence.quoted);
+    case 'crashes':
+    case 'exceptions':
+    case 'reports':
+    case 'script':
+    case 'custom':
+      return undefined;
+  }
 }
 
 /** Selects the violation that all reports describe, from the deciding part of a verdict. */
@@ -170,63 +177,52 @@ const standardNames: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The examples of each kind of finding that a checker counted. */
-function listExamples(details: JsonObject): UnnumberedViolation[] {
-  return Object.entries(details).flatMap(([field, found]) =>
-    filterItems(isObject(found) && found.examples, isObject).flatMap((example) => {
-      const { words, node, value, least } = example;
-      if (!isString(words)) return [];
-      return {
-        kind: 'finding',
-        field,
-        anomaly: isString(details.anomaly) ? details.anomaly : (standardNames.get(field) ?? field),
-        summary: words,
-        proof: example.proof,
-        node: parseName(node),
-        // A sum outside its bounds is not a value that anything wrote.
-        value: least === undefined ? value : undefined,
-        elements: listElements(example),
-        references: listExampleReferences(example),
-      };
-    }),
+function listExamples({ groups = {}, anomaly }: Evidence): UnnumberedViolation[] {
+  return Object.entries(groups).flatMap(([field, { examples }]) =>
+    examples.map((example) => ({
+      kind: 'finding',
+      field,
+      anomaly: anomaly ?? standardNames.get(field) ?? field,
+      summary: example.words,
+      proof: example.proof,
+      node: parseName(example.node),
+      value: example.least === undefined ? example.value : undefined,
+      elements: listElements(example),
+      references: listExampleReferences(example),
+    })),
   );
 }
 
-function listElements({ list }: JsonObject): Access[] {
-  if (!isObject(list) || !isList(list.elements)) return [];
+function listElements({ list }: Example): Access[] {
+  if (list === undefined) return [];
   const key = isString(list.key) ? list.key : JSON.stringify(list.key);
   return list.elements.map((value) => ({ key, value }));
 }
 
-function listExampleReferences({ events, transactions }: JsonObject): Reference[] {
-  if (isList(events)) {
+function listExampleReferences({ events, transactions = [] }: Example): Reference[] {
+  if (events !== undefined) {
     return events.map((index, at) => ({
       matches: ({ invoke, complete }) => invoke.index === index || complete?.index === index,
       relevance: at === events.length - 1 ? 'culprit' : 'named',
     }));
   }
-  return filterItems(transactions, isObject).map((each) => ({
+  return transactions.map((each) => ({
     matches: matchByStart(each),
     relevance: each.phase === 'fail' ? 'named' : 'culprit',
-    ...(isString(each.name) && isString(each.label) && { label: `${each.name} (${each.label})` }),
   }));
 }
 
-/** A verdict without examples may declare a witness, or list exceptions. */
-function fromSummary({ checker, summary, details = {} }: Verdict): UnnumberedViolation {
-  const [thrown] = filterItems(details.thrown, isObject);
+function fromSummary(verdict: Verdict): UnnumberedViolation {
+  const { checker, summary } = verdict;
   const unnamed = checker === 'linearizable' ? 'not linearizable' : `${checker} violation`;
-  const { anomaly, node, atNs } = isObject(details.witness) ? details.witness : (thrown ?? {});
-  // The declared time of a crash before the workload is 0.
-  const timeNs = filterItems(details.crashes, isObject)[0]?.atNs ?? atNs;
-  return {
-    kind: 'other',
-    field: 'witness',
-    anomaly: isString(anomaly) ? anomaly : thrown === undefined ? unnamed : 'uncaught exception',
-    summary,
-    node: parseName(node),
-    atNs: isFiniteNumber(timeNs) ? timeNs : null,
-    references: [],
-  };
+  const { anomaly = unnamed, node = null, atNs = null } = getSite(getVerdictEvidence(verdict));
+  return { kind: 'other', field: 'witness', anomaly, summary, node, atNs, references: [] };
+}
+
+function getSite(evidence: Evidence): ViolationSite {
+  if (evidence.kind === 'exceptions')
+    return { anomaly: 'uncaught exception', node: evidence.thrown[0]?.node };
+  return 'site' in evidence ? evidence.site : {};
 }
 
 /** Evidence has no event indexes, so the events get negative ones, in the order of the evidence. */
@@ -243,10 +239,11 @@ function toRecord(operation: EvidenceOperation, at: number): Operation {
 }
 
 /** In a history without usable timestamps, evidence has event indexes in place of times. */
-function matchByStart(
-  wanted: Partial<Readonly<Record<'process' | 'callNs' | 'returnNs', Json>>>,
-): Reference['matches'] {
-  const { process, callNs, returnNs = null } = wanted;
+function matchByStart({
+  process,
+  callNs,
+  returnNs,
+}: Pick<EvidenceOperation, 'process' | 'callNs' | 'returnNs'>): Reference['matches'] {
   return ({ invoke, complete }) =>
     invoke.process === process &&
     (['timeNs', 'index'] as const).some(

@@ -4,13 +4,13 @@ import type { StatusSample } from '../../core/faults/nemesis.ts';
 import { findRespondingNode } from '../../core/history/history.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { isObject } from '../../core/json.ts';
-import { filterItems, isFiniteNumber, isString } from '../evidence/json.ts';
 import { listViolations, selectViolation } from '../evidence/violations.ts';
 import { formatViolationId, listInvalidParts, resolveViolation } from '../evidence/witness.ts';
 import { classifyFailure } from '../failure-kind.ts';
 import { findFocus } from '../focus.ts';
 import { type Scene, findSymptom, isStall, locateDamage } from '../scene.ts';
+import { getVerdictEvidence } from '../evidence/derive-evidence.ts';
+import type { EvidenceReport } from '../../core/verdict/evidence.ts';
 
 /** Something that is known to be wrong. */
 export interface Evidence extends Period {
@@ -48,7 +48,7 @@ const recoveryNs = 1e9;
 /** Lists the earliest first. An outage is known only at the end of a run, and so comes last. */
 export function listEvidence(scene: Scene): Evidence[] {
   const findings = (scene.results.findings ?? []).filter(({ status }) => status === 'violation');
-  const own = findings.find(({ cause }) => cause === scene.part.details?.findingCause);
+  const own = findings.find(({ cause }) => cause === getVerdictEvidence(scene.part).cause);
   const { verdict } = scene.results;
   // A checker's verdict is a finding too, but only its own evidence has the operations.
   const isFindingOf = (finding: RunFinding, part: Verdict): boolean =>
@@ -61,7 +61,7 @@ export function listEvidence(scene: Scene): Evidence[] {
     findings.some((each) => isFindingOf(each, part));
   const invalid = listInvalidParts(verdict);
   const checked = invalid.filter(
-    (part) => part.details?.findingCause === undefined && isListed(part),
+    (part) => getVerdictEvidence(part).cause === undefined && isListed(part),
   );
   const all = [
     { ...describeScene(scene, 0, own), isQuoted: true },
@@ -157,16 +157,18 @@ function locateWitness(scene: Scene, finding: RunFinding | undefined): Period {
 }
 
 function describeReports({ results, statusSamples = [] }: Scene, atNs: number): Period {
-  const reports = filterItems(findReportsPart(results.verdict)?.details?.reports, isObject);
-  const nodes = reports.map(({ node }) => node).filter(isString);
-  const firstNs = Math.min(atNs, ...reports.map(({ timeNs }) => timeNs).filter(isFiniteNumber));
+  const reports = listReports(results.verdict);
+  const nodes = reports.map(({ node }) => node);
+  const firstNs = Math.min(atNs, ...reports.map(({ timeNs }) => timeNs));
   const fromNs = findLastAgreement(statusSamples, nodes, firstNs) ?? firstNs;
   return { kind: 'reports', nodes, fromNs, atNs };
 }
 
-function findReportsPart(verdict: Verdict): Verdict | undefined {
-  if (verdict.checker === 'leader-reports') return verdict;
-  return verdict.parts?.map(findReportsPart).find((part) => part !== undefined);
+function listReports(verdict: Verdict): readonly EvidenceReport[] {
+  const evidence = getVerdictEvidence(verdict);
+  return evidence.kind === 'reports'
+    ? evidence.reports
+    : (verdict.parts ?? []).flatMap(listReports);
 }
 
 /** Returns when a node first reported the last state that all of these nodes have reported. */

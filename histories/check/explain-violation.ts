@@ -1,11 +1,13 @@
 import type { CheckContext } from '../../core/verdict/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Json } from '../../core/json.ts';
+import { type Verdict, evidenceKey } from '../../core/verdict/verdict.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { visitEvents } from './event-visit.ts';
 import type { OpenedHistory } from './opened-history.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
+import { listCounterexamples } from '../../diagnosis/evidence/derive-evidence.ts';
 
 /** Limits the events kept for evidence, so that memory does not grow with the file. */
 const maxEvents = 200_000;
@@ -47,19 +49,19 @@ export async function explainViolation(
     maxSteps: Math.min(maxSteps, maxEvidenceSteps),
   });
   if (rechecked.valid !== 'invalid') return verdict;
-  const { failures = [], problems } = rechecked.details ?? {};
+  const { problems } = rechecked.details ?? {};
   const { problems: _, ...metrics } = verdict.details ?? {};
-  const merged = { ...metrics, failures, ...(problems === undefined ? {} : { problems }) };
-  return { ...verdict, summary: rechecked.summary, details: merged };
+  const details = { ...metrics, failures: [], ...(problems === undefined ? {} : { problems }) };
+  const explained = { ...verdict, summary: rechecked.summary, details };
+  return attachEvidence(explained, rechecked[evidenceKey] ?? { kind: 'statement' });
 }
 
 /**
  * Returns the key of the failure (undefined in a history without keys), or null if the evidence
  * does not identify it.
  */
-function findFailingKey({ checker, details }: Verdict): { readonly key: Json | undefined } | null {
-  if (checker !== 'linearizable') return null;
-  const [failure] = (details?.failures ?? []) as readonly JsonObject[];
-  const [operation] = (failure?.operations ?? []) as readonly JsonObject[];
+function findFailingKey(verdict: Verdict): { readonly key: Json | undefined } | null {
+  if (verdict.checker !== 'linearizable') return null;
+  const operation = listCounterexamples(verdict)[0]?.operations[0];
   return operation === undefined ? null : { key: operation.key ?? undefined };
 }

@@ -12,6 +12,8 @@ import {
   isGuessed,
   singleValueModels,
 } from './checked-history.ts';
+import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 
 /** Lists the other models that have a history's operations. A weaker guarantee is only a hint. */
 export function* listModelAmbiguities(history: CheckedHistory): Generator<Ambiguity> {
@@ -85,7 +87,7 @@ export function* listModelAmbiguities(history: CheckedHistory): Generator<Ambigu
       });
       break;
     case 'bank':
-      if (options.accounts !== undefined || verdict.details?.worstKind !== 'wrongAccounts') break;
+      if (options.accounts !== undefined || !isAbout(verdict, 'wrongAccounts')) break;
       yield ask('dominant', 'may accounts appear and disappear?', {
         options: { accounts: [anyAccounts] },
       });
@@ -121,4 +123,9 @@ function hasLateNilRead(events: Iterable<HistoryEvent>, init: Json = null): bool
     hasValue = true;
     return false;
   });
+}
+
+function isAbout(verdict: Verdict, kind: string): boolean {
+  const evidence = getVerdictEvidence(verdict);
+  return evidence.kind === 'examples' && evidence.worstKind === kind;
 }

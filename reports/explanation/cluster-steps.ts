@@ -1,8 +1,6 @@
 import { type FaultReport, type FaultSpan, describeFault } from '../../core/faults/fault-spans.ts';
 import { type Operation, findRespondingNode } from '../../core/history/history.ts';
-import { isObject } from '../../core/json.ts';
 import { isRead } from '../../diagnosis/evidence/accesses.ts';
-import { filterItems, isFiniteNumber, isString } from '../../diagnosis/evidence/json.ts';
 import { visitOperations } from '../../diagnosis/evidence/witness.ts';
 import { plural } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
@@ -13,6 +11,7 @@ import { findRolesAt, isSoleLeader, type RoleChange } from '../../diagnosis/role
 import type { Evidence } from '../../diagnosis/links/evidence.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
+import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
 
 const maxAmbushSteps = 3;
 
@@ -105,21 +104,17 @@ export function listTracedRestartSteps({ roles }: Scene, { first, faults }: Link
 
 /** The two status reports that contradict each other. */
 export function listReportSteps({ part }: Scene): Candidate[] {
-  if (part.checker !== 'leader-reports') return [];
-  return filterItems(part.details?.reports, isObject).flatMap(
-    ({ node, timeNs, text }, at): Candidate | [] =>
-      isString(node) && isFiniteNumber(timeNs) && isString(text)
-        ? {
-            kind: 'observation',
-            timeNs,
-            nodes: [node],
-            label: text,
-            text: `${node} reports: ${text}`,
-            weight: at === 0 ? weights.named : weights.culprit,
-            ...(at > 0 && { isBlamed: true }),
-          }
-        : [],
-  );
+  const evidence = getVerdictEvidence(part);
+  if (evidence.kind !== 'reports') return [];
+  return evidence.reports.map(({ node, timeNs, text }, at) => ({
+    kind: 'observation',
+    timeNs,
+    nodes: [node],
+    label: text,
+    text: `${node} reports: ${text}`,
+    weight: at === 0 ? weights.named : weights.culprit,
+    ...(at > 0 && { isBlamed: true }),
+  }));
 }
 
 /** Finds the last election before a violation that one of its nodes has won, or that has deposed one. */

@@ -1,12 +1,11 @@
-import type { Thrown } from '../../core/cluster/cluster.ts';
-import { type JsonObject, isObject } from '../../core/json.ts';
-import { filterItems, isString, listOf, objectOf } from '../../diagnosis/evidence/json.ts';
 import { dropColors, shorten } from '../../core/visible-text.ts';
 import { type Candidate, decay, weights } from './explanation.ts';
 import type { Links } from './links/links.ts';
 import type { Recording } from '../../diagnosis/links/recording.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
 import { dropLabel, readLogTime } from './log-times.ts';
+import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
+import type { EvidenceCrash } from '../../core/verdict/evidence.ts';
 
 const maxStackLines = 12;
 /** It tells nothing, and an async node gets it for every timer, connection and file. */
@@ -15,14 +14,6 @@ const tickInput = '{"kind":"tick"}';
 /** A node in a crash loop repeats the same report; `results.json` has more. */
 const maxCrashes = 3;
 
-const isThrown = objectOf<Pick<Thrown, 'node' | 'stack' | 'input'>>({
-  node: isString,
-  stack: isString,
-  input: isString,
-});
-const isCrash = objectOf({ cause: isString, summary: isString, log: listOf(isString) });
-const isFrame = objectOf({ name: isString, location: isString, origin: isString });
-
 export interface ReportedCrash {
   readonly summary: string;
   readonly log: readonly string[];
@@ -30,17 +21,22 @@ export interface ReportedCrash {
   readonly stack: readonly string[];
 }
 
+function getCrashes({ part }: Scene): readonly EvidenceCrash[] {
+  const evidence = getVerdictEvidence(part);
+  return evidence.kind === 'crashes' ? evidence.crashes : [];
+}
+
 /** The first crash of each cause that the verdict reports. */
-export function listCrashes({ part }: Scene): ReportedCrash[] {
-  const byCause = Map.groupBy(filterItems(part.details?.crashes, isCrash), (crash) =>
-    [toKind(crash.cause), ...formatStack(crash)].join('\n'),
+export function listCrashes(scene: Scene): ReportedCrash[] {
+  const byCause = Map.groupBy(getCrashes(scene), (crash) =>
+    [toKind(crash.cause), ...formatStack(crash.stack)].join('\n'),
   );
   return [...byCause.values()]
     .slice(0, maxCrashes)
     .flatMap(([first]) => first ?? [])
-    .map(({ summary, cause, log, ...details }) => ({
+    .map(({ summary, cause, log, stack }) => ({
       summary,
-      stack: formatStack(details),
+      stack: formatStack(stack),
       // The end of a long report of a crash may be only a dump of registers.
       log:
         cause === '' || log.some((line) => line.includes(cause))
@@ -50,9 +46,9 @@ export function listCrashes({ part }: Scene): ReportedCrash[] {
 }
 
 /** Whether every crash is an exit that the program has chosen, and after which it has started again. */
-export function mayExitByDesign({ part }: Scene): boolean {
-  const crashes = filterItems(part.details?.crashes, isObject);
-  const isDeliberate = ({ code, failedAfterHealing }: JsonObject): boolean =>
+export function mayExitByDesign(scene: Scene): boolean {
+  const crashes = getCrashes(scene);
+  const isDeliberate = ({ code, failedAfterHealing }: EvidenceCrash): boolean =>
     typeof code === 'number' && code < firstSignalCode && failedAfterHealing !== true;
   return crashes.length > 0 && crashes.every(isDeliberate);
 }
@@ -61,8 +57,7 @@ export function mayExitByDesign({ part }: Scene): boolean {
 const firstSignalCode = 128;
 
 /** Of the runtime's frames, only the one that the program has called says something. */
-function formatStack(crash: object): string[] {
-  const frames = filterItems('stack' in crash ? crash.stack : undefined, isFrame);
+function formatStack(frames: EvidenceCrash['stack'] = []): string[] {
   const firstOwn = frames.findIndex(({ origin }) => origin !== 'runtime');
   return frames
     .filter(({ origin }, at) => firstOwn < 0 || origin !== 'runtime' || at === firstOwn - 1)
@@ -77,7 +72,8 @@ export function listCrashSteps(scene: Scene): Candidate[] {
     text: `${summary}. Its log${stack.length > 0 ? ' and its stack' : ''}:`,
     log: [...log.map(dropColors), ...stack],
   }));
-  const thrown = filterItems(scene.part.details?.thrown, isThrown)
+  const evidence = getVerdictEvidence(scene.part);
+  const thrown = (evidence.kind === 'exceptions' ? evidence.thrown : [])
     .slice(0, 1)
     .map(({ node: own, stack, input }) => ({
       text:

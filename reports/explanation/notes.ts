@@ -18,6 +18,7 @@ import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
 import { describeOddResponse } from './oddities.ts';
 import { type Scene, isLocated } from '../../diagnosis/scene.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
+import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
 
 const maxOtherViolations = 3;
 
@@ -92,10 +93,11 @@ function describeLastWrite({ history, toNs, plan }: Scene): string[] {
 /** What may settle the violation, and what else is wrong. */
 function listAdvice(scene: Scene, links: Links): string[] {
   const { details } = scene.part;
+  const evidence = getVerdictEvidence(scene.part);
   return [
     ...describeLastWrite(scene),
     ...describeReportedFailure(scene),
-    ...(isString(details?.advice) ? [details.advice] : []),
+    ...(evidence.kind === 'reports' && evidence.advice !== undefined ? [evidence.advice] : []),
     ...(mayExitByDesign(scene) ? [expectedExitHint] : []),
     ...filterItems(details?.problems, isString)
       .slice(0, 3)
@@ -258,12 +260,13 @@ function getDetails({ results, part }: Scene): JsonObject {
 }
 
 /** Without steps, the checker's further examples or its details are all that can be shown. */
-function describeUnlocated({ part: { details }, violation, examples }: Scene): string[] {
-  const evidence = details?.isCustom === true ? details.evidence : details;
-  const isShown = violation.kind === 'other' && evidence !== undefined;
+function describeUnlocated({ part, violation, examples }: Scene): string[] {
+  const evidence = getVerdictEvidence(part);
+  const data = evidence.kind === 'custom' ? evidence.data : part.details;
+  const isShown = violation.kind === 'other' && data !== undefined;
   return [
     'The checker named no operation, so no steps are shown.',
-    ...(isShown ? [`Evidence: ${jsonText(evidence, 300)}`] : []),
+    ...(isShown ? [`Evidence: ${jsonText(data, 300)}`] : []),
     ...examples.slice(1, 3).map(({ summary }) => `Also: ${shorten(summary, 300)}`),
   ];
 }

@@ -4,6 +4,8 @@ import { signatures } from '../../core/verdict/signatures.ts';
 import type { Validity, Verdict } from '../../core/verdict/verdict.ts';
 import { classifyFailure, classifyReason } from '../../diagnosis/failure-kind.ts';
 import { judge } from './judge.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
+import type { Evidence } from '../../core/verdict/evidence.ts';
 
 /** The verdict of a check that has had its own observations judged. */
 export interface JudgedVerdict extends Verdict {
@@ -22,19 +24,18 @@ export function sortByStatus<Judged extends Judgment>(all: readonly Judged[]): J
   return statuses.flatMap((status) => all.filter((each) => each.status === status));
 }
 
-/** Creates the verdict of the worst finding, which `details` are about. Returns null if there is none. */
+/** Creates the verdict of the worst finding, which `evidence` is about. Returns null if there is none. */
 export function summarizeFindings(
   checker: string,
   findings: readonly RunFinding[],
+  evidence: Evidence = { kind: 'statement' },
   details: JsonObject = {},
 ): JudgedVerdict | null {
   const [worst] = sortByStatus(findings);
   if (worst === undefined) return null;
+  const verdict = { checker, valid: validities[worst.status], summary: formatFinding(worst) };
   return {
-    checker,
-    valid: validities[worst.status],
-    summary: formatFinding(worst),
-    details: { ...details, findingCause: worst.cause },
+    ...attachEvidence({ ...verdict, details }, { ...evidence, cause: worst.cause }),
     findings,
   };
 }

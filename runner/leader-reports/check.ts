@@ -18,6 +18,7 @@ import { type Conflict, type Update, listConflicts, mayHaveConflicts } from './c
 import { ReportLog } from './report-log.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
+import type { Evidence } from '../../core/verdict/evidence.ts';
 
 const checker = 'leader-reports';
 
@@ -56,9 +57,9 @@ export async function checkLeaderReports(
     ...listChangingShards(context.observer.statusSamples),
   ];
   const [worst] = judged;
-  const details = worst?.status === 'violation' ? describeViolation(worst.conflict) : {};
+  const evidence = worst?.status === 'violation' ? describeViolation(worst.conflict) : undefined;
   return (
-    summarizeFindings(checker, findings, details) ?? (isInHistory ? undefined : summarize(reports))
+    summarizeFindings(checker, findings, evidence) ?? (isInHistory ? undefined : summarize(reports))
   );
 }
 
@@ -116,14 +117,10 @@ function findFirstRestartNs(
   return first?.beginNs ?? Infinity;
 }
 
-function describeViolation({ kind, reports }: Conflict): JudgedVerdict['details'] {
+function describeViolation({ kind, reports }: Conflict): Evidence {
   const { anomaly, advice } = descriptions[kind];
   const [, { node, timeNs: atNs }] = reports;
-  return {
-    reports: reports.map((report) => ({ ...report })),
-    advice,
-    witness: { anomaly, node, atNs },
-  };
+  return { kind: 'reports', reports, advice, site: { anomaly, node, atNs } };
 }
 
 function listMissingComparisons({ shards }: ReportLog): RunFinding[] {

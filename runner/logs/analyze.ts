@@ -38,6 +38,7 @@ import {
   findUncaughtExceptions,
   normalizeLine,
 } from './uncaught-exceptions.ts';
+import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
 
 export interface LogCheckerOptions extends Circumstances, LogRecords {
   /** Absent if dtest did not watch the nodes' processes. */
@@ -89,11 +90,10 @@ export async function analyzeLogs(
     sorted.map(({ log }) => log),
     patterns,
   );
-  const judged = summarizeFindings(counted.checker, findings, counted.details);
-  const isCountedWorst = judged === null || counted.valid === 'invalid';
-  verdicts.push(
-    isCountedWorst ? { ...counted, details: (judged ?? counted).details ?? {}, findings } : judged,
-  );
+  const { checker, valid, summary, details } = counted;
+  const judged = summarizeFindings(checker, findings, getVerdictEvidence(counted), details);
+  const isCountedWorst = judged === null || valid === 'invalid';
+  verdicts.push(isCountedWorst ? { ...(judged ?? counted), valid, summary, findings } : judged);
   return { verdicts, warnings: sorted.flatMap(({ warnings }) => warnings) };
 }
 

@@ -1,6 +1,6 @@
 import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import { type History, historyOf } from '../../core/history/history.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
+import type { Json } from '../../core/json.ts';
 import { findDecidingPart } from '../../core/verdict/verdict.ts';
 import { defaultSettleMs } from '../../checkers/final-reads.ts';
 import type { OpSource } from '../clients/op-source.ts';
@@ -10,6 +10,7 @@ import { type RunContext, createPhaseSource, getGenerators } from '../run-contex
 import { drainBacklog } from './drain-backlog.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
 import { waitForStep } from './wait.ts';
+import { listViolations, selectViolation } from '../../diagnosis/evidence/violations.ts';
 
 /** How the wait for an eventual guarantee ended. */
 export interface Settling {
@@ -79,11 +80,11 @@ async function mayOnlyLag({
   if (name !== 'linearizable' && name !== 'set-full') return false;
   const history = recorder.history();
   const context = { maxSteps: maxStepsPerCheck, isPrefix: true };
-  const { details } = findDecidingPart(await workload.checker(plan).check(history, context)) ?? {};
-  const [worst = details] = (details?.failures ?? []) as readonly JsonObject[];
-  if (worst?.anomaly === 'split brain') return false;
+  const part = findDecidingPart(await workload.checker(plan).check(history, context));
+  const anomaly = part === null ? undefined : selectViolation(part, listViolations(part)).anomaly;
+  if (anomaly === 'split brain') return false;
   const mayBeStale = name === 'set-full' || extraOptions.includes('staleReads');
-  return worst?.anomaly === 'lost write' || (mayBeStale && doFinalReadsDisagree(history));
+  return anomaly === 'lost write' || (mayBeStale && doFinalReadsDisagree(history));
 }
 
 function doFinalReadsDisagree(history: History): boolean {

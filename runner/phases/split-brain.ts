@@ -6,6 +6,8 @@ import type { RunContext } from '../run-context.ts';
 import { splitByShard } from '../shards.ts';
 import { findLastFault } from './outages/late-faults.ts';
 import { defaultDeadlineMs } from './settle.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
+import { statements } from '../../core/verdict/signatures.ts';
 
 const pollIntervalMs = 500;
 /** Nodes are not polled at the same instant, so a handover may look like a brief overlap. */
@@ -87,7 +89,7 @@ function findRivals(samples: readonly StatusSample[], nowNs: number): Rivals | u
 function createVerdict({ shard, nodes, sinceNs }: Rivals, afterNs: number): Verdict {
   const what = shard === '' ? '' : ` ${JSON.stringify(shard)}`;
   const when = `since ${(sinceNs / 1e9).toFixed(1)} s, and still ${Math.round(afterNs / 1e9)} s after all faults were healed`;
-  return {
+  const verdict: Verdict = {
     checker: 'leader-election',
     valid: 'invalid',
     summary:
@@ -98,7 +100,8 @@ function createVerdict({ shard, nodes, sinceNs }: Rivals, afterNs: number): Verd
       leaders: [...nodes],
       ...(shard === '' ? {} : { shard }),
       sinceNs,
-      witness: { atNs: sinceNs },
     },
   };
+  const wording = statements.lastingSplitBrain(what);
+  return attachEvidence(verdict, { kind: 'statement', wording, site: { atNs: sinceNs } });
 }

@@ -48,6 +48,7 @@ import {
   reportMissingEvidence,
 } from '../findings/findings.ts';
 import { type Circumstances, isAtStandstill } from '../findings/observation.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 
 // A run is valid if it meets every condition below. docs/troubleshooting.md has a remedy
 // for each `id` that can make a run unknown, and a test keeps the two in agreement.
@@ -293,12 +294,11 @@ function checkInvariants({ execution: { invariantViolations } }: RunFacts): Verd
   if (first === undefined) return null;
   const { invariant, node, timeNs, summary } = first;
   const where = node === undefined ? '' : ` on ${node}`;
-  return {
-    checker: 'invariants',
-    valid: 'invalid',
-    summary: `${labelInvariant(invariant)} did not hold${where} after ${(timeNs / 1e9).toFixed(3)} s: ${summary}`,
-    details: { breaches: invariantViolations.map((brokenInvariant) => ({ ...brokenInvariant })) },
-  };
+  const headline = `${labelInvariant(invariant)} did not hold${where} after ${(timeNs / 1e9).toFixed(3)} s: ${summary}`;
+  return attachEvidence(
+    { checker: 'invariants', valid: 'invalid', summary: headline },
+    { kind: 'invariants', violations: invariantViolations },
+  );
 }
 
 function findBlindReads({ stats, execution, reads }: RunFacts): string[] {

@@ -318,14 +318,15 @@ export function checkCrashes(crashes: readonly JudgedCrash[]): JudgedVerdict | n
   if (first === undefined) return summarizeFindings('crashes', findings);
   const { node, atNs } = first;
   const verdict = summarizeFindings('crashes', findings, {
+    kind: 'crashes',
     crashes: violations
       .slice(0, maxReportedCrashes)
       .map(({ judgment, seen: _seen, report: _report, stack, ...crash }) => ({
         ...crash,
-        ...(stack && { stack: stack.map((frame) => ({ ...frame })) }),
+        ...(stack && { stack }),
         summary: describeEnd({ ...crash, ...(stack && { stack }) }, judgment),
       })),
-    witness: { anomaly: 'node crash', node, ...(atNs !== null && { atNs: Math.max(0, atNs) }) },
+    site: { anomaly: 'node crash', node, atNs: atNs ?? undefined },
   });
   const total = violations.length > 1 ? ` (crashes: ${violations.length})` : '';
   return verdict && { ...verdict, summary: `node crash: ${verdict.summary}${total}` };

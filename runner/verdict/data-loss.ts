@@ -2,6 +2,8 @@ import { type Key, type OpEvent, isFaultEvent } from '../../core/history/event.t
 import type { History } from '../../core/history/history.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
+import { statements } from '../../core/verdict/signatures.ts';
 
 /** A client's report that data is gone, and the last write that had been acknowledged before it was invoked. */
 interface Loss {
@@ -23,12 +25,13 @@ export function checkDataLoss(
   const [first] = losses;
   if (first === undefined) return null;
   const { op, key, node, error = '', timeNs } = first.report;
-  const subject = `${op}${key === undefined ? '' : ` of key ${JSON.stringify(key)}`}`;
+  const operation = `${op}${key === undefined ? '' : ` of key ${JSON.stringify(key)}`}`;
+  const subject = node === undefined ? operation : `${operation} on ${node}`;
   const total = losses.length > 1 ? ` (keys: ${losses.length})` : '';
-  return {
+  const verdict: Verdict = {
     checker: 'data-loss',
     valid: 'invalid',
-    summary: `data loss: ${subject}${node === undefined ? '' : ` on ${node}`} reported that data is gone, although a ${first.write.op} had been acknowledged: ${error}${total}`,
+    summary: `data loss: ${subject} reported that data is gone, although a ${first.write.op} had been acknowledged: ${error}${total}`,
     details: {
       keys: losses.length,
       losses: losses.slice(0, maxReportedKeys).map(({ report, write }) => ({
@@ -37,14 +40,18 @@ export function checkDataLoss(
         reportedAtNs: report.timeNs,
         error: report.error ?? '',
       })),
-      witness: {
-        anomaly: 'data loss',
-        atNs: timeNs,
-        ...(key === undefined ? {} : { key }),
-        ...(node === undefined ? {} : { node }),
-      },
     },
   };
+  return attachEvidence(verdict, {
+    kind: 'statement',
+    wording: statements.dataLoss(subject, first.write.op, error),
+    site: {
+      anomaly: 'data loss',
+      atNs: timeNs,
+      ...(key !== undefined && { key }),
+      ...(node !== undefined && { node }),
+    },
+  });
 }
 
 /** Finds the first loss of each key. */

@@ -4,6 +4,8 @@ import { type Topology, countMinority, listFailoverRoles } from '../../core/syst
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
+import { statements } from '../../core/verdict/signatures.ts';
 
 const checker = 'disruption-budgets';
 
@@ -21,7 +23,8 @@ export function checkDisruptionBudgets(
     const names = budgets.filter(({ nodes }) => nodes.includes(node)).map(({ name }) => name);
     if (names.length < 2) continue;
     const summary = `the PodDisruptionBudgets ${names.join(' and ')} select the pod of ${node}, so Kubernetes refuses to evict it and every drain blocks; let only one select it`;
-    return { checker, valid: 'invalid', summary };
+    const wording = statements.overlappingBudgets(names.join(' and '));
+    return attachEvidence({ checker, valid: 'invalid', summary }, { kind: 'statement', wording });
   }
   // A chart may have a budget for a part that is turned off, and an operator may create a further one.
   const empty = budgets.find(({ selectsPods }) => !selectsPods);
@@ -29,7 +32,8 @@ export function checkDisruptionBudgets(
     budgets.some(({ nodes }) => targets.some((node) => nodes.includes(node)));
   if (empty !== undefined && refused.length === 0 && !evictions.every(isProtected)) {
     const summary = `the PodDisruptionBudget ${empty.name} selects no pod, and no other protects the pods that were evicted; correct its selector`;
-    return { checker, valid: 'invalid', summary };
+    const wording = statements.emptyBudget(empty.name);
+    return attachEvidence({ checker, valid: 'invalid', summary }, { kind: 'statement', wording });
   }
   for (const quorum of listFailoverRoles(topology).filter((role) => countMinority(role) > 0)) {
     const budget = budgets.find(({ nodes }) => nodes.some((node) => quorum.nodes.includes(node)));

@@ -19,6 +19,8 @@ export function checkExceptions(
     summary: `${node} threw ${stack.split('\n')[0] ?? ''}`,
     ...judge({ kind: 'exception', atNs: clockNs - originNs }, circumstances),
   }));
-  const details = { thrown: thrown.map(({ node, stack, input }) => ({ node, stack, input })) };
-  return summarizeFindings(exceptionsChecker, findings, details);
+  return summarizeFindings(exceptionsChecker, findings, {
+    kind: 'exceptions',
+    thrown: thrown.map(({ node, stack, input }) => ({ node, stack, input })),
+  });
 }

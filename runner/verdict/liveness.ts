@@ -7,7 +7,7 @@ import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.t
 import type { Execution } from '../execution.ts';
 import { findLastingClientError } from './client-errors.ts';
 import { findLeader } from '../observer.ts';
-import { listFailure } from '../phases/outcomes.ts';
+import { type PhaseOutcome, listFailure } from '../phases/outcomes.ts';
 import {
   type JudgedVerdict,
   summarizeFindings,
@@ -21,6 +21,7 @@ import {
 } from '../findings/observation.ts';
 import { classifyReason } from '../../diagnosis/failure-kind.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 
 /**
  * Has every outage of a run judged: those that the recovery check has observed and, if the plan
@@ -45,7 +46,8 @@ export function checkLiveness(
   const isDecided =
     getNodeKind(plan) !== 'protocol' && own.some(({ status }) => status !== 'excused');
   const findings = isDecided ? own : [...judgeAll(wrong.slice(0, 1).map(observeFailure)), ...own];
-  const judged = summarizeFindings('liveness', findings, wrong.length > 0 ? { wrong } : {});
+  const details = wrong.length > 0 ? { wrong: wrong.map(({ summary }) => summary) } : {};
+  const judged = summarizeFindings('liveness', findings, { kind: 'statement' }, details);
   // `every-phase-finished` reports an unfinished healing.
   if (!mustProgress || execution.phases.healing.status !== 'passed') return judged;
   if (judged !== null && judged.valid !== 'valid') return judged;
@@ -81,14 +83,24 @@ function judgeOutage(
   return { kind: 'outage', ...described, ...judge(seen, circumstances) };
 }
 
-function observeFailure(summary: string): ObservedOutage {
+type ProgressFailure = Pick<ObservedOutage, 'cause' | 'summary'>;
+
+function observeFailure(failure: ProgressFailure): ObservedOutage {
   const seen = {
     kind: 'outage',
     form: 'after-healing',
     scope: 'cluster',
     wait: 'outlasted',
   } as const;
-  return { seen, cause: `liveness: ${classifyReason(summary)}`, summary };
+  return { seen, ...failure };
+}
+
+/** A phase states only a reason, which may quote the errors of the system. */
+function listPhaseFailure(outcome: PhaseOutcome): ProgressFailure[] {
+  return listFailure(outcome).map((summary) => ({
+    cause: `liveness: ${classifyReason(summary)}`,
+    summary,
+  }));
 }
 
 /**
@@ -100,13 +112,13 @@ function listProgressFailures(
   plan: Plan,
   execution: Execution,
   periods: readonly Period[],
-): string[] {
+): ProgressFailure[] {
   const { phases } = execution;
   return [
-    ...listFailure(phases.healing),
-    ...listFailure(phases.catchUp),
+    ...listPhaseFailure(phases.healing),
+    ...listPhaseFailure(phases.catchUp),
     findNoFinalSuccess(execution),
-    ...listFailure(phases.finalReads),
+    ...listPhaseFailure(phases.finalReads),
     ...periods.flatMap((period) => [
       ...findPauses(period, plan),
       ...findLeaderChurn(period),
@@ -116,12 +128,13 @@ function listProgressFailures(
 }
 
 /** Detects that operations were invoked after the last fault was healed, but none succeeded. */
-function findNoFinalSuccess({ history, mainEndNs, cutShort }: Execution): string | null {
+function findNoFinalSuccess({ history, mainEndNs, cutShort }: Execution): ProgressFailure | null {
   if (cutShort !== null) return null;
   const last = operationsOf(history).filter(({ timeNs }) => timeNs > mainEndNs);
   const asked = last.filter(({ phase }) => phase === 'invoke').length;
   if (asked === 0 || last.some(({ phase }) => phase === 'ok')) return null;
-  return `none of ${asked} operations succeeded after all faults were healed`;
+  const summary = `none of ${asked} operations succeeded after all faults were healed`;
+  return { cause: signatures.noFinalSuccess, summary };
 }
 
 /** A period of the main phase in which the active faults do not change. */
@@ -196,16 +209,15 @@ function mayPreventQuorum(faults: readonly FaultEvent[], { nodes }: Plan): boole
 }
 
 /** Finds periods without a success that are longer than the bound. */
-function findPauses({ fromNs, toNs, faults, operations }: Period, plan: Plan): string[] {
+function findPauses({ fromNs, toNs, faults, operations }: Period, plan: Plan): ProgressFailure[] {
   const limitNs = 1e6 * progressBoundMs(plan);
   const times = operations.filter(({ phase }) => phase === 'ok').map(({ timeNs }) => timeNs);
   let sinceNs = fromNs;
   for (const timeNs of [...times, toNs]) {
     const gapNs = timeNs - sinceNs;
     if (gapNs > limitNs) {
-      return [
-        `from ${formatSeconds(sinceNs)} on, no operation succeeded for ${formatSeconds(gapNs)}, although a majority was healthy (${faults.join('; ')})`,
-      ];
+      const summary = `from ${formatSeconds(sinceNs)} on, no operation succeeded for ${formatSeconds(gapNs)}, although a majority was healthy (${faults.join('; ')})`;
+      return [{ cause: signatures.pause, summary }];
     }
     sinceNs = timeNs;
   }
@@ -222,22 +234,21 @@ const maxUnanswered = { count: 5, share: 0.1 };
 function findStalledNodes(
   { fromNs, faults, owesAnswers, operations }: Period,
   plan: Plan,
-): string[] {
+): ProgressFailure[] {
   const noticedNs = fromNs + 1e6 * progressBoundMs(plan);
   const late = operations.filter(({ timeNs, phase }) => timeNs > noticedNs && phase !== 'invoke');
   const unanswered = late.filter(({ phase }) => phase === 'info').length;
   const most = Math.max(maxUnanswered.count, maxUnanswered.share * late.length);
   if (!owesAnswers || unanswered <= most) return [];
-  return [
-    `from ${formatSeconds(noticedNs)} on, running nodes left ${unanswered} of ${late.length} operations without an answer, long after other nodes had stopped (${faults.join('; ')})`,
-  ];
+  const summary = `from ${formatSeconds(noticedNs)} on, running nodes left ${unanswered} of ${late.length} operations without an answer, long after other nodes had stopped (${faults.join('; ')})`;
+  return [{ cause: signatures.unansweredOperations, summary }];
 }
 
 /** More leaders than this cannot be explained by one change of faults. */
 const maxLeaders = 4;
 
 /** Finds leaders that change although the faults stay the same. */
-function findLeaderChurn({ fromNs, toNs, faults, statusSamples }: Period): string[] {
+function findLeaderChurn({ fromNs, toNs, faults, statusSamples }: Period): ProgressFailure[] {
   const terms = new Set<number>();
   for (const statusSample of statusSamples) {
     const leader = findLeader(statusSample);
@@ -245,9 +256,8 @@ function findLeaderChurn({ fromNs, toNs, faults, statusSamples }: Period): strin
     if (term !== undefined) terms.add(term);
   }
   if (terms.size <= maxLeaders) return [];
-  return [
-    `from ${formatSeconds(fromNs)} on, the leader changed ${terms.size - 1} times in ${formatSeconds(toNs - fromNs)}, although a majority was healthy (${faults.join('; ')})`,
-  ];
+  const summary = `from ${formatSeconds(fromNs)} on, the leader changed ${terms.size - 1} times in ${formatSeconds(toNs - fromNs)}, although a majority was healthy (${faults.join('; ')})`;
+  return [{ cause: signatures.leaderChurn, summary }];
 }
 
 function formatSeconds(timeNs: number): string {

@@ -1,8 +1,13 @@
 import type { LinearizabilityFailure } from '../../../core/verdict/evidence.ts';
 import type { JsonObject } from '../../../core/json.ts';
-import type { Verdict } from '../../../core/verdict/verdict.ts';
+import { type Verdict, evidenceKey } from '../../../core/verdict/verdict.ts';
 import type { Model } from '../../models/model.ts';
-import { type LinearizabilityEvidence, describeUnexplained, validSummary } from '../evidence.ts';
+import {
+  type LinearizabilityEvidence,
+  describeUnexplained,
+  toEvidence,
+  validSummary,
+} from '../evidence.ts';
 import type { LivePartitions } from './live-partitions.ts';
 import type { StreamBudget } from './partition-checker.ts';
 
@@ -45,6 +50,7 @@ export function createStreamVerdicts(
       valid,
       summary,
       details: details as unknown as JsonObject,
+      [evidenceKey]: toEvidence(details),
     };
   };
   return {

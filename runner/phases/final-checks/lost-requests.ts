@@ -5,6 +5,8 @@ import { isError } from '../../../core/history/reason.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
 import type { RunContext } from '../../run-context.ts';
 import { minTimeoutMs, minTimeoutRatio } from './probes.ts';
+import { attachEvidence } from '../../../core/verdict/attach-evidence.ts';
+import { statements } from '../../../core/verdict/signatures.ts';
 
 /** The number of rounds after which a cluster without any unanswered operation passes. */
 const minRounds = 3;
@@ -95,7 +97,7 @@ function isTimeout({ error, elapsedMs }: Attempt): boolean {
 
 function describeLosses(losses: readonly Attempt[], rounds: number, slowestMs: number): Verdict {
   const { op, error = '' } = losses.at(-1) as Attempt;
-  return {
+  const verdict: Verdict = {
     checker: 'recovery',
     valid: 'invalid',
     summary:
@@ -104,4 +106,5 @@ function describeLosses(losses: readonly Attempt[], rounds: number, slowestMs: n
       `${Math.ceil(slowestMs)} ms (the last was a ${op.op} on ${error})`,
     details: { lost: losses.map((loss) => ({ op: loss.op.op, error: loss.error ?? '' })) },
   };
+  return attachEvidence(verdict, { kind: 'statement', wording: statements.lostRequests });
 }

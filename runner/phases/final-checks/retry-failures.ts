@@ -5,6 +5,8 @@ import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { recoveryStepMs } from '../../../core/cluster/world-traits.ts';
 import type { RunContext } from '../../run-context.ts';
 import { waitForStep } from '../wait.ts';
+import { attachEvidence } from '../../../core/verdict/attach-evidence.ts';
+import { statements } from '../../../core/verdict/signatures.ts';
 
 const retryDelayMs = 20;
 /** The operations with the longest series of errors are the ones that may be stuck. */
@@ -78,10 +80,11 @@ function listFailedOperations(history: History): readonly Op[] {
 
 function describeFailure({ op, key }: Op, attempts: number, lastError: string): Verdict {
   const what = key === undefined ? op : `${op} of key ${JSON.stringify(key)}`;
-  return {
+  const verdict: Verdict = {
     checker: 'recovery',
     valid: 'invalid',
     summary: `no ${what} succeeded within ${recoveryStepMs / 1000} s on the healed and idle cluster (${attempts} attempts; the last on ${lastError})`,
     details: { failing: [{ op, ...(key === undefined ? {} : { key }), attempts, lastError }] },
   };
+  return attachEvidence(verdict, { kind: 'statement', wording: statements.failingOperation(what) });
 }

@@ -20,7 +20,11 @@ import type { Records } from '../../../../diagnosis/scene.ts';
 import { describeCauseCall } from '../../../../reports/explanation/lead.ts';
 import { formatExplanation } from '../../../../reports/explanation/text.ts';
 import { parseTimeline } from '../../../../reports/messages/timeline-log.ts';
-import { listFindings, summarizeFindings } from '../../../../runner/findings/findings.ts';
+import {
+  type JudgedVerdict,
+  listFindings,
+  summarizeFindings,
+} from '../../../../runner/findings/findings.ts';
 import { findCauses } from '../../../../diagnosis/causes.ts';
 
 const declarations = new Map(
@@ -122,16 +126,22 @@ function toVerdict({ timeNs: atNs, node, text: summary, output = '{}' }: TimedEv
   const { crash, reports = [], ...fields } = JSON.parse(output) as JsonObject;
   const finding = { status: 'violation', node, atNs, summary, ...fields } as RunFinding;
   const { kind, cause, log = [] } = finding;
-  if (kind === 'outage') return summarizeFindings('liveness', [finding]) as Verdict;
+  if (kind === 'outage') return summarize('liveness', finding, {});
   if (kind === 'diverged-replicas')
-    return summarizeFindings('leader-reports', [finding], {
+    return summarize('leader-reports', finding, {
       reports,
       witness: { atNs },
-    }) as Verdict;
-  return summarizeFindings('crashes', [finding], {
+    });
+  return summarize('crashes', finding, {
     crashes: [
       { node, atNs, summary, cause, log: [...log], signal: null, ...(crash as JsonObject) },
     ],
     witness: { anomaly: 'node crash', node, atNs },
-  }) as Verdict;
+  });
+}
+
+/** Creates the verdict of a finding as a results file has it, with its evidence only in `details`. */
+function summarize(checker: string, finding: RunFinding, details: JsonObject): JudgedVerdict {
+  const judged = summarizeFindings(checker, [finding], { kind: 'statement' }, details);
+  return structuredClone(judged as JudgedVerdict);
 }
