@@ -7,6 +7,7 @@ import { inProcess } from './testing/in-process.ts';
 import { commands } from './commands.ts';
 import { createWorkspace } from './testing/workspace.ts';
 import { bin } from './testing/installation.ts';
+import { calmPlan } from '../runner/testing/finished-run.ts';
 
 const { directory, dtest, write } = createWorkspace();
 
@@ -138,12 +139,12 @@ describe('dtest check', () => {
 });
 
 describe('a run whose files were damaged', () => {
-  const planned = (parts: string): string =>
-    `{"schema":1,"plan":{"world":"local"${parts}},"command":"dtest run"}`;
-  const plan = planned(',"system":"raft","workload":"register"');
+  const describeTest = (plan: object): string =>
+    JSON.stringify({ schema: 1, name: 'register-raft', startedAt: '', command: 'dtest run', plan });
+  const plan = describeTest(calmPlan);
   it.each([
     ['{', undefined, 'expected JSON in'],
-    [planned(''), '', 'expected a result of schema 1 or 2'],
+    [describeTest({ ...calmPlan, system: undefined }), '', 'expected `plan.system` in'],
     [plan, undefined, "expected the run's history.jsonl"],
     [plan, '{"index"\n{}\n', 'history.jsonl:3: expected }'],
   ])('is rejected with code 254: %s, %s', async (test, history, expected) => {

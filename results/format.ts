@@ -6,7 +6,7 @@ import { readJson } from './run-directory.ts';
 /** Reads a file of format 1 or 2. Throws `UsageError` if it has another, or if `isValid` rejects it. */
 export async function readStored(
   path: string,
-  isValid: (content: JsonObject) => boolean,
+  isValid: (content: JsonObject) => boolean = () => true,
 ): Promise<JsonObject> {
   const content = await readJson(path).catch(throwUsageError);
   if (isObject(content)) {

@@ -4,9 +4,12 @@ import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts'
 import { writeJson } from '../../results/run-directory.ts';
 import { findRecurrence } from './recurrence.ts';
 import type { SavedTest } from '../shared/readers/read-test.ts';
+import { calmPlan } from '../../runner/testing/finished-run.ts';
+import { sampleRun } from '../../reports/testing/sample-run.ts';
 
 const store = createSuiteDirectory();
-const plan = { system: 'raft', workload: 'register', world: 'local', seed: 1 };
+const plan = calmPlan;
+const { results } = sampleRun({ ops: 5, seconds: 1 });
 const verdicts: Record<string, string> = { F: 'invalid', p: 'valid', '?': 'unknown' };
 
 it.each([
@@ -22,8 +25,19 @@ it.each([
     for (const [turn, letter] of runs.split(' ').entries()) {
       const path = join(store, name, `${command}-${turn}`);
       const facts = { unchangedFrom: 'noon', replayStartedAt: command };
-      await writeJson(join(path, 'test.json'), { schema: 2, command: '', plan, facts });
-      await writeJson(join(path, 'results.json'), { schema: 2, valid: verdicts[letter] });
+      await writeJson(join(path, 'test.json'), {
+        schema: 2,
+        name,
+        startedAt: '',
+        command: '',
+        plan,
+        facts,
+      });
+      await writeJson(join(path, 'results.json'), {
+        schema: 2,
+        ...results,
+        valid: verdicts[letter],
+      });
     }
   }
   const saved = { name, startedAt: 'noon', plan, facts: { recurrence } } as unknown as SavedTest;

@@ -8,6 +8,7 @@ import { isAllowedHost, isLoopback, isSameOrigin, createCsrfToken } from './guar
 import { entryId, parseEntryId } from './paths.ts';
 import { sampleEvents, sampleStore } from './testing/sample-store.ts';
 import { serverOf, serveSampleStore } from './testing/served-store.ts';
+import { calmPlan } from '../../../runner/testing/finished-run.ts';
 
 const { store, request, requestDeletion, follow } = await serveSampleStore();
 
@@ -202,8 +203,20 @@ describe('values are never markup', () => {
 
   it('in any string of a run', async () => {
     const id = store.run({ number: 850, system: 'hostile', reason: hostile });
-    const plan = { workload: hostile, system: hostile, world: 'sim', settings: { bug: hostile } };
-    store.file(`${id}/test.json`, { schema: 1, startedAt: hostile, command: hostile, plan });
+    const plan = {
+      ...calmPlan,
+      workload: hostile,
+      system: hostile,
+      world: 'sim',
+      settings: { bug: hostile },
+    };
+    store.file(`${id}/test.json`, {
+      schema: 1,
+      name: hostile,
+      startedAt: hostile,
+      command: hostile,
+      plan,
+    });
     const pages = await Promise.all(
       [
         '/',

@@ -47,7 +47,15 @@ it('results of format 1 have the effective faults and the obligations', async ()
   const kill = { fault: 'kill', injected: 3, failed: 0, effects: {} };
   const results = await readChanged({
     faults: [{ ...kill, bit: 2 }],
-    exercised: { notTried: ['a failover'] },
+    exercised: {
+      failovers: 0,
+      restarts: 0,
+      expectedExits: 0,
+      operations: {},
+      nodes: {},
+      idleNodes: [],
+      notTried: ['a failover'],
+    },
   });
   expect(results?.faults).toEqual([{ ...kill, effective: 2 }]);
   expect(results?.exercised?.obligations).toMatchObject([{ name: 'a failover', exercised: 0 }]);
@@ -93,6 +101,31 @@ it("the bugs of a run of 0.4.0 keep their numbers, and have today's identities",
   expect(isFollowed(second!, first!)).toBe(false);
 });
 
-it.each([{ schema: 3 }, { valid: 'fine' }, { faults: null }])('%j is refused', async (fields) => {
-  await expect(readChanged(fields)).rejects.toThrow(/expected .* in .*results\.json/u);
+it('results of a later format are refused', async () => {
+  await expect(readChanged({ schema: 3 })).rejects.toThrow(/results\.json.*a newer dtest/u);
+});
+
+it.each([
+  [{ valid: 'fine' }, '`valid` in .* to be "valid", "invalid" or "unknown", got "fine"'],
+  [{ faults: null }, '`faults` in .* to be an array, got null'],
+  [{ faults: [{ fault: 'kill' }] }, '`faults\\[0\\].injected` in .* to be a number, got nothing'],
+  [{ stats: undefined }, '`stats` in .*results.json to be an object, got nothing'],
+  [{ causes: [{}] }, '`causes\\[0\\].violation` in .* to be an object, got nothing'],
+  [
+    { schema: 2, faults: [], exercised: undefined, thresholds: {} },
+    '`thresholds` in .* to be an array',
+  ],
+])('the error for results with %j names the field', async (fields, message) => {
+  await expect(readChanged(fields)).rejects.toThrow(new RegExp(message, 'u'));
+});
+
+it.each([
+  [{ nodes: '3' }, '`plan.nodes` in .*test.json to be a number, got "3"'],
+  [{ world: 'moon' }, '`plan.world` in .* got "moon"'],
+  [{ settings: undefined }, '`plan.settings` in .* got nothing'],
+])('the error for a plan with %j names the field', async (fields, message) => {
+  const directory = copyRun('test.json', ({ plan }) => ({
+    plan: { ...(plan as JsonObject), ...fields },
+  }));
+  await expect(readTest(directory)).rejects.toThrow(new RegExp(message, 'u'));
 });

@@ -2,32 +2,53 @@
 // the wording of later versions.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { blameInput } from '../../../core/failure.ts';
 import type { Exercised, Results } from '../../../core/run/run.ts';
 import type { Cause } from '../../../core/verdict/cause.ts';
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { createUntried } from '../../../core/verdict/obligations.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { classifyReason, getFailureSignature, isCustom } from '../../../diagnosis/failure-kind.ts';
-import {
-  hasValidity,
-  readStored,
-  upgradeFaultCounts,
-  upgradeValues,
-} from '../../../results/format.ts';
+import { readStored, upgradeFaultCounts, upgradeValues } from '../../../results/format.ts';
 import { resultsFile } from '../../../results/run-directory.ts';
+import { type Schema, assertSchema, loadSchema } from '../../../results/schema.ts';
 
 /**
  * Reads the results of the run in a directory. Resolves with undefined if it has no verdict, and throws
- * `UsageError` if they are invalid.
+ * a `UsageError` that names the field if they are damaged.
  */
 export async function readResults(directory: string): Promise<Results | undefined> {
   const path = join(directory, resultsFile);
   if (!existsSync(path)) return undefined;
-  const { schema, ...saved } = await readStored(path, hasValidity);
-  const results = saved as unknown as Results;
-  if (schema === 2) return results;
-  return blameInput(`expected the results of a run in ${path}`, () => upgradeResults(results));
+  const { schema, ...saved } = await readStored(path);
+  const current = loadSchema('results.json');
+  if (schema !== 2) assertSchema(saved, describeFormerResults(current), path);
+  const stored = saved as unknown as Results;
+  const results = schema === 2 ? stored : upgradeResults(stored);
+  if (results !== undefined) assertSchema({ schema: 2, ...results }, current, path);
+  return results;
+}
+
+/** Describes what `upgradeResults` reads. Whatever it only copies is validated afterwards. */
+function describeFormerResults({ properties = {}, definitions = {} }: Schema): Schema {
+  const { reason = {}, verdict = {} } = properties;
+  const listOf = (items: Schema): Schema => ({ type: 'array', items });
+  const objectOf = (fields: Readonly<Record<string, Schema>>): Schema => ({
+    type: 'object',
+    required: Object.keys(fields),
+    properties: fields,
+  });
+  return {
+    definitions,
+    required: ['reason', 'verdict', 'faults'],
+    properties: {
+      reason,
+      verdict,
+      faults: listOf(objectOf({})),
+      exercised: objectOf({ notTried: listOf({ type: 'string' }) }),
+      causes: listOf(objectOf({ violation: objectOf({}) })),
+      findings: listOf(objectOf({})),
+    },
+  };
 }
 
 function upgradeResults(saved: Results): Results | undefined {

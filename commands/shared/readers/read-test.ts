@@ -1,11 +1,11 @@
 // The reader of a run's `test.json`.
 import { join } from 'node:path';
-import { worldTraits } from '../../../core/cluster/world-traits.ts';
-import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
-import { readStored, upgradeCommand, upgradePlan, upgradeValue } from '../../../results/format.ts';
+import { type Json, isObject } from '../../../core/json.ts';
+import { readStored, upgradeCommand, upgradePlan } from '../../../results/format.ts';
 import { planFile } from '../../../results/run-directory.ts';
 import { quoteSavedCommand } from '../saved-data/saved-command.ts';
 import type { PortablePlan } from '../saved-data/saved-paths.ts';
+import { assertSchema, loadSchema } from '../../../results/schema.ts';
 
 /** The content of `test.json`. */
 export interface SavedTest extends PortablePlan {
@@ -16,23 +16,21 @@ export interface SavedTest extends PortablePlan {
   readonly facts: Readonly<Record<string, Json>>;
 }
 
-/** Reads the test of the run in a directory. Throws `UsageError` if it is missing or invalid. */
+/** Reads the test of the run in a directory. Throws `UsageError` if it is missing, and names the field if it is damaged. */
 export async function readTest(directory: string): Promise<SavedTest> {
-  const { hasRecoveryCheck: _, ...saved } = await readStored(join(directory, planFile), isTest);
-  const plan = upgradePlan(saved.plan as JsonObject);
-  return {
-    facts: {},
-    ...saved,
-    schema: 2,
-    command: upgradeCommand(quoteSavedCommand(saved.command)),
-    // A damaged plan may lack these. The order of the fields stays, because a replay's history repeats it.
-    plan: { ...plan, settings: plan.settings ?? {}, faults: plan.faults ?? [] },
-  } as unknown as SavedTest;
-}
-
-function isTest({ plan, command }: JsonObject): boolean {
-  if (!isObject(plan) || typeof command !== 'string') return false;
-  const world = upgradeValue('world', plan.world);
-  const hasWorld = typeof world === 'string' && Object.hasOwn(worldTraits, world);
-  return hasWorld && typeof plan.system === 'string' && typeof plan.workload === 'string';
+  const path = join(directory, planFile);
+  const { hasRecoveryCheck: _, ...saved } = await readStored(path);
+  const plan = isObject(saved.plan) ? upgradePlan(saved.plan) : saved.plan;
+  const upgraded = { facts: {}, ...saved, schema: 2, plan };
+  // The output of `dtest run --json` has these fields too.
+  const { properties, definitions = {} } = loadSchema('run.json');
+  const required = ['name', 'startedAt', 'command', 'plan'];
+  const schema = {
+    definitions,
+    required,
+    properties: { ...properties, projectDirectory: { type: 'string' } },
+  } as const;
+  assertSchema(upgraded, schema, path);
+  const test = upgraded as unknown as SavedTest;
+  return { ...test, command: upgradeCommand(quoteSavedCommand(test.command)) };
 }

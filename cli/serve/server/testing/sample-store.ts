@@ -5,6 +5,8 @@ import { ownerFile } from '../../../../commands/shared/directory-owner.ts';
 import { ownerMark } from '../../../../worlds/shared/owner.ts';
 import type { Bench } from '../../../../core/run/bench.ts';
 import type { HistoryEvent } from '../../../../core/history/event.ts';
+import { calmPlan } from '../../../../runner/testing/finished-run.ts';
+import { exitCodes } from '../../../../core/verdict/exit-codes.ts';
 
 /** A temporary results directory for tests. Disposing it removes it. */
 export interface SampleStore extends Disposable {
@@ -58,17 +60,16 @@ export function sampleStore(): SampleStore {
       const { system = 'raft', workload = 'register', number = runs++ } = options;
       const startedAt = new Date(Date.UTC(2026, 0, 1) + number * 3_600_000).toISOString();
       const id = `${workload}-${system}/${startedAt.replaceAll(':', '-').replace('Z', '')}`;
-      const plan = {
-        workload,
-        system,
-        settings: {},
-        world: 'local',
-        nodes: 3,
-        faults: [],
-        nemesis: [],
-      };
+      const plan = { ...calmPlan, workload, system };
       const command = `dtest run ${workload} --system ${system} --seed ${number}`;
-      file(`${id}/test.json`, { schema: 2, startedAt, command, plan, facts: {} });
+      file(`${id}/test.json`, {
+        schema: 2,
+        name: `${workload}-${system}`,
+        startedAt,
+        command,
+        plan,
+        facts: {},
+      });
       file(`${id}/history.jsonl`, linesOf(options.events ?? []));
       if (options.finished !== false) file(`${id}/results.json`, resultsOf(options));
       else setOwner(id, 'running');
@@ -109,7 +110,16 @@ function resultsOf({
     byOp: { read: { ...counts, latencyMs } },
   };
   const verdict = { checker: 'linearizable', valid, summary: reason };
-  return JSON.stringify({ schema: 2, valid, reason, verdict, faults: [], stats, thresholds: [] });
+  return JSON.stringify({
+    schema: 2,
+    valid,
+    reason,
+    verdict,
+    faults: [],
+    stats,
+    thresholds: [],
+    exitCode: exitCodes[valid],
+  });
 }
 
 /** Generates register writes of one client, one event per millisecond. */

@@ -7,6 +7,7 @@ import { historyOf } from '../../../../../core/history/history.ts';
 import { rngOf } from '../../../../../core/math/rng.ts';
 import { computePeriods } from '../../../../../runner/verdict/periods.ts';
 import { computeRunStats } from '../../../../../runner/verdict/stats.ts';
+import { calmPlan } from '../../../../../runner/testing/finished-run.ts';
 
 /** Saves a sample benchmark in the results directory and returns its name. */
 export function saveBench(store: string, name: string, options: SampleOptions): string {
@@ -77,16 +78,7 @@ export function saveRun(
   };
   const directory = join(store, name);
   mkdirSync(directory, { recursive: true });
-  const plan = {
-    workload: 'register',
-    system,
-    settings: {},
-    world: 'local',
-    nodes,
-    seed,
-    faults: [],
-    timeoutMs: 2000,
-  };
+  const plan = { ...calmPlan, system, nodes, seed, timeoutMs: 2000 };
   const test = { schema: 2, name: 'register-raft', startedAt: '2026-01-31T12:00:00.000Z' };
   const lines = history.map((event) => `${JSON.stringify(event)}\n`).join('');
   writeFileSync(join(directory, 'history.jsonl'), lines);
@@ -97,7 +89,7 @@ export function saveRun(
   const results = {
     valid: 'valid',
     reason: 'all is well',
-    verdict: {},
+    verdict: { checker: 'run', valid: 'valid', summary: 'all is well' },
     faults: [],
     stats,
     thresholds: [],
