@@ -1,6 +1,6 @@
 import { messageOf } from '../core/message-of.ts';
 import type { ImageSpec } from '../core/system/system.ts';
-import type { World } from '../core/cluster/world.ts';
+import type { CreateWorld, World } from '../core/cluster/world.ts';
 import { cleanEngine } from './clean.ts';
 import { startCluster } from './cluster.ts';
 import { connectEngine } from './engine.ts';
@@ -16,6 +16,8 @@ export const docker: World = {
     return cleanEngine(engine.docker, options);
   },
 };
+
+export const createWorld: CreateWorld = () => docker;
 
 /**
  * Pulls or builds any missing images of a system, as `start` also does. Rejects with the reason and

@@ -47,11 +47,6 @@ const crashClasses: Readonly<Record<string, readonly FaultClass[]>> = {
 };
 
 const variants = Object.keys(ambushStages);
-const onlySimulated = {
-  variants: variants.filter((variant) => !isScripted(variant)),
-  why: 'only the simulator sees the steps and the disk operations of a node',
-};
-const realMechanism = 'holding the traffic between nodes while they report their leader';
 
 /**
  * State-triggered faults, for windows that are too short for a randomly timed fault to hit. A trigger in
@@ -78,6 +73,7 @@ export const ambush: Nemesis = {
   ],
   variants,
   selection: {
+    isInAll: true,
     isStateTriggered: true,
     standaloneVariants: [handoverVariant],
     threeNodeVariants: [handoverVariant],
@@ -97,13 +93,13 @@ export const ambush: Nemesis = {
   effects: { listClasses: (variant) => crashClasses[variant] ?? ['cut-or-pause'] },
   evidence: { unrecordedRestarts: 'all' },
   requires: {
-    mechanisms: {
-      sim: 'hooks on the steps, system calls and traffic of the nodes',
-      local: realMechanism,
-      docker: realMechanism,
-    },
+    mechanisms: ['hold-traffic'],
+    variantMechanisms: Object.fromEntries(
+      variants
+        .filter((variant) => !isScripted(variant))
+        .map((variant) => [variant, 'observe-steps']),
+    ),
     prerequisites: 'for elections, a `leader` report',
-    unavailableVariants: { local: onlySimulated, docker: onlySimulated },
     holdsTraffic: true,
     setsAmbush: true,
   },

@@ -1,7 +1,3 @@
-import type { FaultCluster } from '../core/faults/fault-cluster.ts';
-
-export type WorldName = FaultCluster['world'];
-
 /** The bundled faults, by what they affect. */
 export const faultGroups: Readonly<Record<string, readonly string[]>> = {
   network: ['partition', 'flaky', 'congestion', 'reset', 'unreachable'],
@@ -11,32 +7,6 @@ export const faultGroups: Readonly<Record<string, readonly string[]>> = {
   clock: ['clock', 'wall-clock'],
   resources: ['starve', 'limit'],
   cluster: ['membership', 'transfer', 'upgrade', 'delete-pod', 'evict'],
-};
-
-const everywhere = ['partition', 'kill', 'pause'];
-const onRealNodes = [...everywhere, 'restart', 'flaky', 'congestion', 'reset', 'unreachable'];
-
-/**
- * The bundled faults that `--nemesis all` selects in each world. A change alters the schedule of
- * every seed, so a new fault is opt-in. Faults that need privileges or violate common assumptions
- * are left out.
- */
-export const faultsInAll: Readonly<Record<WorldName, readonly string[]>> = {
-  sim: [
-    ...everywhere,
-    'stop',
-    'power',
-    'clock',
-    'disk',
-    'flaky',
-    'membership',
-    'transfer',
-    'ambush',
-  ],
-  local: [...onRealNodes, 'membership', 'transfer'],
-  docker: [...onRealNodes, 'membership', 'transfer', 'starve'],
-  kubernetes: [...onRealNodes, 'delete-pod', 'evict'],
-  existing: everywhere,
 };
 
 /**

@@ -4,8 +4,6 @@ import { chooseAmount } from './intensity.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
 import { allNodesHave, requireNode, listHealthyNodes } from './targets.ts';
 
-const serverClock = 'the monotonic clock of the bundled server';
-
 /**
  * Skews monotonic clocks: they jump forward, as after a machine was suspended, or run at a
  * different rate. The amount is random, and ranges from what protocols must tolerate to what they
@@ -15,8 +13,9 @@ export const clock: Nemesis = {
   name: 'clock',
   summary: 'makes the monotonic clock of a node jump forward, or run too fast or too slow',
   variants: ['jump', 'drift'],
+  selection: { isInAll: true },
   requires: {
-    mechanisms: { sim: 'the simulated monotonic clock', local: serverClock, docker: serverClock },
+    mechanisms: ['set-clock'],
     prerequisites: 'a bundled algorithm, or the simulator',
     changes: 'clock',
   },

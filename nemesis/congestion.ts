@@ -7,7 +7,6 @@ import {
   healImpairments,
   injectImpairments,
   mergeImpairments,
-  impairmentMechanisms,
   explainNotImpairable,
   tryImpairments,
 } from './link-impairments.ts';
@@ -20,23 +19,18 @@ export const congestion: Nemesis = {
   summary:
     'slows down the links of some nodes: adds latency, limits bandwidth, or delivers a few bytes at a time',
   variants,
-  selection: { minorityVariants: variants, betweenRoles: { variants, defaults: variants } },
+  selection: {
+    isInAll: true,
+    minorityVariants: variants,
+    betweenRoles: { variants, defaults: variants },
+  },
   evidence: { counter: 'impairments', sparesClients: true },
   requires: {
     needsPeers: true,
     streamVariants: ['drip'],
-    mechanisms: impairmentMechanisms,
+    mechanisms: ['throttle-links'],
+    variantMechanisms: { drip: 'split-streams' },
     prerequisites: 'nodes that connect to each other',
-    unavailableVariants: {
-      docker: {
-        variants: ['drip'],
-        why: 'Docker links carry whole packets; use `congestion:bandwidth`',
-      },
-      kubernetes: {
-        variants: ['drip'],
-        why: 'links between pods carry whole packets; use `congestion:bandwidth`',
-      },
-    },
     cutsLinks: true,
     impairsLinks: true,
   },

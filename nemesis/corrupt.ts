@@ -3,7 +3,6 @@ import type { NodeId } from '../core/cluster/node-id.ts';
 import { damageFiles, repairFiles, startOnDamage } from './damage-files.ts';
 import { chooseAmount } from './intensity.ts';
 import { hasSimulatedDisks, requireDiskControl } from './simulated-machines.ts';
-import { fileMechanisms } from './storage.ts';
 import { isReal } from './tally.ts';
 import { chooseOne, formatNodes } from './targets.ts';
 
@@ -20,10 +19,8 @@ export const corrupt: Nemesis = {
   selection: { takesFile: true },
   requires: {
     needsPeers: true,
-    unavailableVariants: {
-      sim: { variants: ['truncate'], why: 'in the simulator only `power` truncates files' },
-    },
-    mechanisms: fileMechanisms,
+    mechanisms: ['damage-data'],
+    variantMechanisms: { truncate: 'edit-files' },
     changes: 'files',
   },
   effects: {

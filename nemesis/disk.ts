@@ -8,7 +8,6 @@ import { chooseAmount } from './intensity.ts';
 import { requireDiskControl, hasSimulatedDisks } from './simulated-machines.ts';
 import {
   hasStoredData,
-  diskMechanisms,
   diskPrerequisites,
   explainNoDiskFaults,
   requireStorage,
@@ -35,12 +34,11 @@ export const disk: Nemesis = {
   summary: 'makes the disk of a node slow, full, read-only, or unable to sync',
   variants: ['slow', 'full', 'sync-error', 'read-only'],
   evidence: { endangers: 'until-healed', unrecordedRestarts: 'all' },
+  selection: { isInAll: true },
   requires: {
-    mechanisms: diskMechanisms,
+    mechanisms: ['control-disks'],
+    variantMechanisms: { 'read-only': 'make-read-only' },
     prerequisites: `${diskPrerequisites}; to slow down the loop device of a container, also root on the Docker host`,
-    unavailableVariants: {
-      sim: { variants: ['read-only'], why: 'in the simulator `disk:full` rejects all writes' },
-    },
     changes: 'disk',
   },
   effects: { mayCrashNodes: true, delayingVariants: ['slow'] },

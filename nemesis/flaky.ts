@@ -5,7 +5,6 @@ import {
   healImpairments,
   injectImpairments,
   mergeImpairments,
-  impairmentMechanisms,
   explainNotImpairable,
   tryImpairments,
 } from './link-impairments.ts';
@@ -25,20 +24,16 @@ export const flaky: Nemesis = {
   ],
   variants: ['loss', 'duplication', 'slow', 'lag', 'corruption'],
   evidence: { counter: 'impairments', sparesClients: true },
+  selection: { isInAll: true },
   requires: {
     needsPeers: true,
-    mechanisms: { sim: 'the simulated network', ...impairmentMechanisms },
-    prerequisites: 'nodes that connect to each other',
-    unavailableVariants: {
-      sim: {
-        variants: ['corruption'],
-        why: 'a corrupted packet is dropped, which `flaky:loss` covers',
-      },
-      local: {
-        variants: ['loss', 'duplication', 'corruption'],
-        why: 'without network namespaces, local links are streams of bytes, which cannot drop, duplicate or corrupt data; `congestion` and `reset` reproduce the effects of packet loss on a stream',
-      },
+    mechanisms: ['delay-messages'],
+    variantMechanisms: {
+      loss: 'drop-packets',
+      duplication: 'drop-packets',
+      corruption: 'corrupt-packets',
     },
+    prerequisites: 'nodes that connect to each other',
     cutsLinks: true,
     impairsLinks: true,
   },

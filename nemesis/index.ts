@@ -1,6 +1,5 @@
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { ambush } from './ambush.ts';
-import type { WorldName } from './catalog.ts';
 import { clock } from './clock.ts';
 import { congestion } from './congestion.ts';
 import { corrupt } from './corrupt.ts';
@@ -52,17 +51,3 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   statement,
   duplicate,
 };
-
-/**
- * Groups the test environments (worlds) by the mechanism that injects the fault in them, for `dtest
- * list` and the manual.
- */
-export function groupMechanisms({
-  requires: { mechanisms: means = {} } = {},
-}: Nemesis): readonly { readonly means: string; readonly worlds: readonly WorldName[] }[] {
-  const all = Object.entries(means) as [WorldName, string][];
-  return [...Map.groupBy(all, ([, each]) => each)].map(([each, entries]) => ({
-    means: each,
-    worlds: entries.map(([world]) => world),
-  }));
-}

@@ -9,6 +9,7 @@ export const kill: Nemesis = {
   summary: 'kills nodes with SIGKILL and restarts them with their data intact',
   variants: [...nodeVariants, ...rareVariants],
   selection: {
+    isInAll: true,
     optInVariants: rareVariants,
     interruptsUpdates: 'ends',
     leaderVariant: 'leader',
@@ -17,13 +18,7 @@ export const kill: Nemesis = {
   evidence: { restartsWith: 'intact' },
   requires: {
     withdrawsNames: true,
-    mechanisms: {
-      sim: 'terminating the simulated process',
-      local: 'SIGKILL',
-      docker: 'SIGKILL',
-      kubernetes: 'SIGKILL, and a new pod that waits until the fault is healed',
-      existing: 'your `kill` and `start` hooks',
-    },
+    mechanisms: ['kill'],
   },
   effects: { holdsProcess: 'down' },
   unsupportedReason: ({ restartObstacle }) => restartObstacle ?? null,

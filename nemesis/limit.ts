@@ -23,10 +23,7 @@ export const limit: Nemesis = {
     'limits the memory or open files of a node to its current usage or less, and restarts it if it crashes',
   variants: ['memory', 'open-files'],
   requires: {
-    mechanisms: {
-      local: 'process resource limits (prlimit)',
-      docker: "the container's memory limit; prlimit for open files",
-    },
+    mechanisms: ['limit-resources'],
     prerequisites: 'Linux; for open files in containers, also root on the Docker host',
   },
   effects: { mayCrashNodes: true },

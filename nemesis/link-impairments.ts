@@ -12,15 +12,6 @@ import {
   mergeFaults,
 } from './targets.ts';
 
-export const helperMechanism = "a dtest helper in the node's network namespace";
-const packetMechanism = `netem on outgoing packets, or ${helperMechanism}`;
-
-export const impairmentMechanisms = {
-  local: 'as in Docker with network namespaces, otherwise proxies between the nodes',
-  docker: packetMechanism,
-  kubernetes: packetMechanism,
-};
-
 /** Returns why the cluster's links cannot be impaired, or null if they can. */
 export function explainNotImpairable({ network, world }: FaultCluster): string | null {
   return network.impair !== undefined

@@ -13,12 +13,6 @@ type Administer = NonNullable<FaultCluster['administer']>;
 const injectMs = 2000;
 const healMs = 60_000;
 
-export const requestMechanisms = {
-  sim: 'requests to the leader',
-  local: 'requests to the leader',
-  docker: 'requests to the leader',
-};
-
 /**
  * Removes members, and adds them back on heal. A removed node keeps running: its effect on the
  * other nodes and its responses to clients are part of the fault.
@@ -30,11 +24,11 @@ export const membership: Nemesis = {
     'A system file needs `membership` hooks, and then has the variants `one`, `leader` and `follower`. A bundled algorithm can also add members if it has spare nodes, as with `--nodes 5 --set members=n1,n2,n3`.',
   ],
   variants: [...nodeVariants, 'swap', 'torn', 'halfway', 'churn'],
-  selection: { optInVariants: ['halfway', 'churn'] },
+  selection: { isInAll: true, optInVariants: ['halfway', 'churn'] },
   requires: {
     needsPeers: true,
     administers: 'members',
-    mechanisms: requestMechanisms,
+    mechanisms: ['administer'],
     prerequisites: 'a system that supports membership changes',
     cutsLinks: true,
   },

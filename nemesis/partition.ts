@@ -26,6 +26,7 @@ export const partition: Nemesis = {
     'all',
   ],
   selection: {
+    isInAll: true,
     optInVariants: ['random', 'all'],
     threeNodeVariants: ['bridge', 'ring'],
     betweenRoles: {
@@ -38,13 +39,7 @@ export const partition: Nemesis = {
   evidence: { counter: 'cut-links', sparesClients: true },
   requires: {
     needsPeers: true,
-    mechanisms: {
-      sim: 'the simulated network',
-      local: 'firewall rules in network namespaces, or proxies between the nodes',
-      docker: 'nft or iptables rules on incoming packets',
-      kubernetes: 'nft or iptables rules on incoming packets',
-      existing: 'your `cut` hook',
-    },
+    mechanisms: ['cut-links'],
     prerequisites: 'nodes that connect to each other',
     cutsLinks: true,
     setsCuts: true,

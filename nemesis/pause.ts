@@ -14,19 +14,14 @@ export const pause: Nemesis = {
   summary: 'pauses the processes of nodes, and resumes them later',
   variants: [...nodeVariants, ...rareVariants],
   selection: {
+    isInAll: true,
     optInVariants: rareVariants,
     interruptsUpdates: 'suspends',
     leaderVariant: 'leader',
     minorityVariants: [...nodeVariants, 'follower'],
   },
   requires: {
-    mechanisms: {
-      sim: 'suspending the simulated process',
-      local: 'SIGSTOP and SIGCONT',
-      docker: '`docker pause`',
-      kubernetes: 'SIGSTOP and SIGCONT',
-      existing: 'your `pause` and `resume` hooks',
-    },
+    mechanisms: ['pause'],
   },
   effects: { holdsProcess: 'paused' },
   unsupportedReason: (cluster) =>

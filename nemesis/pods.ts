@@ -19,7 +19,7 @@ const evictionRetryMs = 1000;
 
 const common = {
   variants: [...nodeVariants, ...rareVariants],
-  selection: { optInVariants: rareVariants, leaderVariant: 'leader' },
+  selection: { isInAll: true, optInVariants: rareVariants, leaderVariant: 'leader' },
   unsupportedReason: (cluster) =>
     allNodesHave(cluster, 'evictPod')
       ? (cluster.deletionObstacle ?? null)
@@ -35,7 +35,7 @@ export const deletePod: Nemesis = {
   name: 'delete-pod',
   effects: { listClasses: () => ['restart'] },
   summary: 'deletes pods gracefully, which Kubernetes replaces at once',
-  requires: { mechanisms: { kubernetes: 'a deletion through the API' } },
+  requires: { mechanisms: ['delete-pod'] },
   choose: (variant, context) =>
     chooseProcessFault({ kind: 'delete-pod', variant, done: 'deleted' }, context),
   sustain: (fault, cluster) =>
@@ -51,7 +51,7 @@ export const evict: Nemesis = {
   name: 'evict',
   effects: { listClasses: () => ['restart'] },
   summary: 'evicts pods as a node drain does, unless their PodDisruptionBudget refuses',
-  requires: { mechanisms: { kubernetes: 'the eviction API' } },
+  requires: { mechanisms: ['evict-pod'] },
   choose: (variant, context) =>
     chooseProcessFault({ kind: 'evict', variant, done: 'evicted' }, context),
   sustain: (fault, cluster, time) =>

@@ -2,16 +2,13 @@ import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import { hasSimulatedPower, requirePowerControl } from './simulated-machines.ts';
-import { cutRealPower, diskMechanisms, diskPrerequisites, explainNoDiskFaults } from './storage.ts';
+import { cutRealPower, diskPrerequisites, explainNoDiskFaults } from './storage.ts';
 import { isReal } from './tally.ts';
 import { chooseNodes, formatNodes, getNode, nodeVariants, startNodes } from './targets.ts';
 
 type PowerMoment = 'sending' | 'syncing';
 
-const simulatorOnly = {
-  variants: ['after-sending', 'after-syncing', 'in-the-act'],
-  why: 'only the simulator can observe these events',
-};
+const triggeredVariants = ['after-sending', 'after-syncing', 'in-the-act'];
 
 /**
  * Simulates power loss: the process dies, and unsynced writes are lost or torn. The critical
@@ -24,6 +21,7 @@ export const power: Nemesis = {
   summary: 'cuts the power of some or all nodes, so that unsynced writes are lost or torn',
   variants: [...nodeVariants, 'all', 'after-sending', 'after-syncing', 'in-the-act', 'torn'],
   selection: {
+    isInAll: true,
     optInVariants: ['in-the-act', 'torn'],
     minorityVariants: nodeVariants,
     unconditionalVariants: { 'after-sending': 'one' },
@@ -31,16 +29,15 @@ export const power: Nemesis = {
   evidence: {
     endangers: 'unsynced',
     restartsWith: 'intact',
-    unrecordedRestarts: simulatorOnly.variants,
+    unrecordedRestarts: triggeredVariants,
   },
   requires: {
-    mechanisms: diskMechanisms,
-    prerequisites: diskPrerequisites,
-    unavailableVariants: {
-      sim: { variants: ['torn'], why: 'in the simulator every power loss may tear writes' },
-      local: simulatorOnly,
-      docker: simulatorOnly,
+    mechanisms: ['control-disks'],
+    variantMechanisms: {
+      torn: 'tear-writes',
+      ...Object.fromEntries(triggeredVariants.map((variant) => [variant, 'observe-steps'])),
     },
+    prerequisites: diskPrerequisites,
     changes: 'disk',
   },
   unsupportedReason: (cluster) =>

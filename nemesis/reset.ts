@@ -5,8 +5,6 @@ import {
   healImpairments,
   injectImpairments,
   mergeImpairments,
-  helperMechanism,
-  impairmentMechanisms,
   explainNotImpairable,
   tryImpairments,
 } from './link-impairments.ts';
@@ -25,6 +23,7 @@ export const reset: Nemesis = {
     'ends active connections between some nodes and their peers: with RST, rarely or frequently, or with FIN',
   variants: ['rare', 'frequent', 'fin'],
   selection: {
+    isInAll: true,
     optInVariants: ['fin'],
     minorityVariants: ['rare', 'frequent', 'fin'],
     betweenRoles: { variants: ['rare', 'frequent', 'fin'], defaults: ['frequent', 'fin'] },
@@ -32,12 +31,7 @@ export const reset: Nemesis = {
   evidence: { counter: 'impairments' },
   requires: {
     needsPeers: true,
-    mechanisms: {
-      sim: 'the simulated network, for external programs',
-      local: impairmentMechanisms.local,
-      docker: helperMechanism,
-      kubernetes: helperMechanism,
-    },
+    mechanisms: ['end-connections'],
     prerequisites: 'nodes that connect to each other',
     cutsLinks: true,
     impairsLinks: true,

@@ -6,8 +6,6 @@ import { rollingRestart } from './rolling.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
 import { chooseNodes, formatNodes, getNode, startNodes } from './targets.ts';
 
-const mechanism = 'SIGKILL; SIGTERM for `rolling`';
-
 /**
  * Stops nodes and restarts them immediately. With `all`, in-memory state is lost on every node
  * before any lease or timeout expires. `crash-loop` kills a node soon after it has recovered, and
@@ -17,14 +15,10 @@ export const restart: Nemesis = {
   name: 'restart',
   summary: 'restarts nodes immediately: all at once, one at a time, or one in a crash loop',
   variants: ['all', 'rolling', 'crash-loop', 'during-start'],
-  selection: { optInVariants: ['rolling', 'crash-loop', 'during-start'] },
+  selection: { isInAll: true, optInVariants: ['rolling', 'crash-loop', 'during-start'] },
   effects: { listClasses: () => ['restart'] },
   requires: {
-    mechanisms: {
-      local: mechanism,
-      docker: mechanism,
-      kubernetes: 'as `kill`; as `stop` for `rolling`',
-    },
+    mechanisms: ['restart'],
   },
   unsupportedReason: ({ restartObstacle }) => restartObstacle ?? null,
   preflight: (_cluster, _variant, { tryMechanism }) => tryMechanism('kill'),

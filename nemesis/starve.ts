@@ -10,14 +10,12 @@ export const starve: Nemesis = {
   variants: nodeVariants,
   effects: { listClasses: () => ['cut-or-pause'] },
   selection: {
+    isInAll: true,
     leaderVariant: 'leader',
     minorityVariants: nodeVariants,
   },
   requires: {
-    mechanisms: {
-      local: 'SIGSTOP and SIGCONT in a duty cycle',
-      docker: "the container's CPU quota",
-    },
+    mechanisms: ['limit-cpu'],
   },
   unsupportedReason: (cluster) =>
     allNodesHave(cluster, 'limitCpu') ? null : `the ${cluster.world} world cannot limit CPU`,

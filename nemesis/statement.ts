@@ -25,8 +25,6 @@ const idleCloseDelayMs = 20;
 /** A transaction of five statements has ten moments. */
 const maxSkippedMoments = 9;
 
-const mechanisms = { local: 'a proxy that knows PostgreSQL, MySQL, Redis and HTTP/1.1' };
-
 /** Disturbs the calls of one node, each time before a statement is sent or after it took effect. */
 export const statement: Nemesis = {
   name: 'statement',
@@ -57,7 +55,11 @@ export const statement: Nemesis = {
     minorityVariants: variants,
     betweenRoles: { variants, defaults: variants },
   },
-  requires: { mechanisms, prerequisites: 'roles that call each other', intercepts: 'nodes' },
+  requires: {
+    mechanisms: ['intercept-statements'],
+    prerequisites: 'roles that call each other',
+    intercepts: 'nodes',
+  },
   unsupportedReason: explainNoProxies,
   choose(variant, context) {
     const { named = context.nodes, leader, peers, routes, rng } = context;
@@ -104,7 +106,7 @@ export const duplicate: Nemesis = {
   variants: ['request'],
   selection: { minorityVariants: ['request'] },
   requires: {
-    mechanisms,
+    mechanisms: ['intercept-statements'],
     prerequisites: 'nodes that serve HTTP/1.1 without TLS',
     intercepts: 'all',
   },

@@ -9,8 +9,6 @@ import {
   startNodes,
 } from './targets.ts';
 
-const mechanism = 'SIGTERM, and SIGKILL after 10 s';
-
 /**
  * A graceful shutdown runs code that a kill never reaches: leader transfer, flushing and closing.
  */
@@ -19,16 +17,12 @@ export const stop: Nemesis = {
   summary: 'shuts nodes down gracefully, and restarts them with their data intact',
   variants: [...nodeVariants, ...rareVariants],
   selection: {
+    isInAll: true,
     optInVariants: rareVariants,
     leaderVariant: 'leader',
   },
   requires: {
-    mechanisms: {
-      sim: 'a simulated SIGTERM, for an external program',
-      local: mechanism,
-      docker: mechanism,
-      kubernetes: 'a graceful deletion, and a new pod that waits until the fault is healed',
-    },
+    mechanisms: ['stop'],
   },
   effects: { holdsProcess: 'down' },
   unsupportedReason: (cluster) =>

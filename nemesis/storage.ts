@@ -6,11 +6,6 @@ import { settleAll } from '../core/concurrent/settle-all.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
 import { type NodeWith, allNodesHave, requireNode } from './targets.ts';
 
-const byVolume = "a dedicated file system on a loop device, or the bundled server's storage layer";
-const byFiles = 'editing the data files of the node';
-
-export const diskMechanisms = { sim: 'the simulated disk', local: byVolume, docker: byVolume };
-export const fileMechanisms = { sim: 'the simulated disk', local: byFiles, docker: byFiles };
 export const diskPrerequisites =
   'a bundled algorithm, or loop devices (in `local`, these require root on Linux)';
 

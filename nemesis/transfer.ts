@@ -1,10 +1,5 @@
 import type { Nemesis } from '../core/faults/nemesis.ts';
-import {
-  administer,
-  createEvidence,
-  requestMechanisms,
-  explainNotAdministrable,
-} from './membership.ts';
+import { administer, createEvidence, explainNotAdministrable } from './membership.ts';
 
 const withinMs = 1000;
 
@@ -17,10 +12,11 @@ export const transfer: Nemesis = {
   summary: 'transfers leadership to another member: a healthy one, or one with an active fault',
   variants: ['healthy', 'afflicted'],
   effects: { needsQuorumToHeal: true },
+  selection: { isInAll: true },
   requires: {
     needsPeers: true,
     administers: 'leader',
-    mechanisms: requestMechanisms,
+    mechanisms: ['administer'],
     prerequisites: 'a system that supports leader transfer',
   },
   unsupportedReason: explainNotAdministrable,

@@ -6,14 +6,10 @@ export const unreachable: Nemesis = {
   name: 'unreachable',
   summary: 'cuts the links between clients and nodes, while the nodes still reach each other',
   variants: nodeVariants,
-  selection: { leaderVariant: 'leader', minorityVariants: nodeVariants },
+  selection: { isInAll: true, leaderVariant: 'leader', minorityVariants: nodeVariants },
   evidence: { counter: 'cut-clients' },
   requires: {
-    mechanisms: {
-      local: 'firewall rules in network namespaces, or proxies between clients and nodes',
-      docker: 'nft or iptables rules on incoming packets',
-      kubernetes: 'nft or iptables rules on incoming packets',
-    },
+    mechanisms: ['cut-clients'],
     cutsLinks: true,
     cutsClients: true,
   },

@@ -15,11 +15,7 @@ export const upgrade: Nemesis = {
   effects: { listClasses: () => ['restart'] },
   selection: { optInVariants: ['for-good'] },
   requires: {
-    mechanisms: {
-      local: 'a restart with different settings',
-      docker: 'a second container on the same volume, with a different image or settings',
-      kubernetes: 'a new pod from the manifest with a different image or settings',
-    },
+    mechanisms: ['upgrade'],
     prerequisites: '`--upgrade-to`',
   },
   unsupportedReason: (cluster) =>

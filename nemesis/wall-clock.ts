@@ -4,7 +4,6 @@ import { chooseAmount } from './intensity.ts';
 import { tallyEvidence } from './tally.ts';
 import { allNodesHave, formatNodes, requireNode } from './targets.ts';
 
-const mechanism = 'patching the time functions of the process (vDSO), or libfaketime';
 const stepMs = 100;
 
 /**
@@ -19,11 +18,7 @@ export const wallClock: Nemesis = {
   variants: ['one', 'minority', 'all', 'back', 'strobe', 'drift'],
   selection: { optInVariants: ['back', 'strobe', 'drift'] },
   requires: {
-    mechanisms: {
-      sim: 'the simulated wall clock, for an external program',
-      local: mechanism,
-      docker: mechanism,
-    },
+    mechanisms: ['set-wall-clock'],
     prerequisites:
       'Linux on x86-64 (for containers, also root on the Docker host), or libfaketime installed where the node runs',
     changes: 'wall-clock',

@@ -3,7 +3,7 @@ import type { JsonObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { hasSimulatedDisks, requireDiskControl } from './simulated-machines.ts';
-import { hasStoredData, fileMechanisms, requireStorage } from './storage.ts';
+import { hasStoredData, requireStorage } from './storage.ts';
 import { isReal, tallyEvidence } from './tally.ts';
 import { chooseNodes, formatNodes, nodeVariants, startNodes } from './targets.ts';
 
@@ -18,7 +18,7 @@ export const wipe: Nemesis = {
   evidence: { endangers: 'stored', restartsWith: 'damaged' },
   requires: {
     needsPeers: true,
-    mechanisms: fileMechanisms,
+    mechanisms: ['damage-data'],
     changes: 'files',
   },
   effects: { mayCrashNodes: true, violatesAssumption: 'disks lose everything that was synced' },

@@ -1,5 +1,5 @@
-import { isAvailableIn } from '../core/faults/nemesis.ts';
 import { type Role, listFailoverRoles } from '../core/system/roles.ts';
+import { isAvailableIn } from '../core/faults/mechanisms.ts';
 import type { Plan } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';

@@ -1,4 +1,5 @@
 import type { Plan } from '../core/run/run.ts';
+import { listWorldsWith, worldTraits } from '../core/cluster/world-traits.ts';
 import type { System } from '../core/system/system.ts';
 import { UsageError } from '../core/failure.ts';
 import { assertValidSettings } from './worlds/compatibility.ts';
@@ -26,9 +27,10 @@ export function chooseUpgrade(
   if (wrong !== undefined)
     throw new UsageError(`expected --upgrade-to image=NAME or name=value, got "${wrong}"`);
   const { image, ...settings } = Object.fromEntries(assignments.map(parseSetting));
-  if (image !== undefined && plan.world !== 'docker' && plan.world !== 'kubernetes') {
+  if (image !== undefined && !worldTraits[plan.world].runsImages) {
+    const worlds = listWorldsWith(({ runsImages }) => runsImages);
     throw new UsageError(
-      `--upgrade-to image=${image} needs --world docker or kubernetes, got ${plan.world}`,
+      `--upgrade-to image=${image} needs --world ${worlds.join(' or ')}, got ${plan.world}`,
     );
   }
   assertValidSettings(

@@ -1,4 +1,5 @@
 import type { WorldName } from '../core/cluster/cluster.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import { UsageError, blameInput } from '../core/failure.ts';
 import type { Geography, Regions } from '../core/cluster/geography.ts';
 import { readJsonFile } from '../core/host/text-file.ts';
@@ -50,7 +51,7 @@ export function parseGeography(
 
 /** Whether a world can place its nodes at a distance. */
 export function supportsGeography(world: WorldName): boolean {
-  return world === 'local' || world === 'docker';
+  return worldTraits[world].hasGeography;
 }
 
 function parseRtt(text = '0'): Geography | undefined {

@@ -1,12 +1,15 @@
 import type { WorldName } from '../core/cluster/cluster.ts';
+import type { MechanismTexts } from '../core/cluster/mechanism.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
+import {
+  findMissingMechanism,
+  isAvailableIn,
+  isInAll,
+  listSupportingWorlds,
+} from '../core/faults/mechanisms.ts';
 import type { Database } from '../core/system/database.ts';
 import { findNearest } from '../core/options/nearest.ts';
-import {
-  type Nemesis,
-  isAvailableIn,
-  listSupportingWorlds,
-  targetsLeader,
-} from '../core/faults/nemesis.ts';
+import { type Nemesis, targetsLeader } from '../core/faults/nemesis.ts';
 import {
   type Role,
   type Topology,
@@ -18,7 +21,7 @@ import type { Settings } from '../core/options/settings.ts';
 import type { System } from '../core/system/system.ts';
 import { formatAim } from '../core/faults/planned-fault.ts';
 import type { Mode } from '../core/run/run.ts';
-import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../nemesis/catalog.ts';
+import { faultAliases, faultGroups, findFaultGroup } from '../nemesis/catalog.ts';
 import { nemeses } from '../nemesis/index.ts';
 import type { NemesisChoice } from '../runner/faults/fault-plan.ts';
 import { UsageError } from '../core/failure.ts';
@@ -43,7 +46,7 @@ export interface NemesisScope {
   readonly isProtocol?: boolean;
   /** Whether a fault's name alone leaves out the variants that need a leader. Default: false. */
   readonly hasNoLeader?: boolean;
-  /** Whether the nodes of the `local` world get network namespaces. Default: false. */
+  /** Whether the nodes get network namespaces. Default: false. */
   hasPacketLinks?(): boolean;
   /** The assumption of the system that a fault violates, or null. */
   outside(fault: string): string | null;
@@ -358,7 +361,7 @@ export function formatNemesisChoice(
 function listAllFaults(scope: NemesisScope): readonly string[] {
   const all = Object.values(scope.known ?? nemeses).filter(
     (nemesis) =>
-      (nemeses[nemesis.name] !== nemesis || faultsInAll[scope.world].includes(nemesis.name)) &&
+      (nemeses[nemesis.name] !== nemesis || isInAll(scope.world, nemesis)) &&
       isAvailableIn(scope.world, nemesis) &&
       scope.impossible(nemesis.name) === null &&
       listAllowedVariants(nemesis, scope).length > 0 &&
@@ -392,23 +395,21 @@ function needsLeader(nemesis: Nemesis, variant: string): boolean {
 }
 
 function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly string[] {
-  const world = findVariantWorld(nemesis, scope);
+  const mechanisms = getMechanisms(nemesis, scope);
   const available = nemesis.variants.filter(
     (variant) =>
-      isAvailableIn(world, nemesis, variant) &&
+      findMissingMechanism(mechanisms, nemesis, variant) === undefined &&
       !scope.whyVariantImpossible?.(`${nemesis.name}:${variant}`),
   );
   return restrictToMode(available, nemesis, scope);
 }
 
-/**
- * Returns the world whose variants a fault has by default. Links between network namespaces carry
- * packets, as in Docker.
- */
-function findVariantWorld(nemesis: Nemesis, scope: NemesisScope): WorldName {
-  const isPacketFault =
-    nemesis.requires?.impairsLinks === true && scope.hasPacketLinks?.() === true;
-  return isPacketFault ? 'docker' : scope.world;
+/** Returns the mechanisms that decide a fault's default variants. Links between network namespaces carry packets. */
+function getMechanisms(nemesis: Nemesis, scope: NemesisScope): MechanismTexts {
+  const { mechanisms, namespaceMechanisms } = worldTraits[scope.world];
+  if (namespaceMechanisms === undefined || nemesis.requires?.impairsLinks !== true)
+    return mechanisms;
+  return scope.hasPacketLinks?.() === true ? namespaceMechanisms : mechanisms;
 }
 
 function restrictToMode(
@@ -426,12 +427,12 @@ function assertFaultAvailable(nemesis: Nemesis, scope: NemesisScope): void {
   if (reason !== null) throw new UsageError(`the fault "${nemesis.name}" is impossible: ${reason}`);
   if (isAvailableIn(world, nemesis)) return;
   throw new UsageError(
-    `the fault "${nemesis.name}" needs --world ${(listSupportingWorlds(nemesis) ?? []).join(' or ')}, got ${world}`,
+    `the fault "${nemesis.name}" needs --world ${listSupportingWorlds(nemesis).join(' or ')}, got ${world}`,
   );
 }
 
 function assertVariantAvailable(nemesis: Nemesis, variant: string, scope: NemesisScope): void {
-  const { name, variants, requires: { unavailableVariants: unavailable } = {} } = nemesis;
+  const { name, variants } = nemesis;
   if (!variants.includes(variant)) {
     const roles = listRoleNames(scope);
     const orRole = roles.length === 0 ? '' : `, a node or a role (${roles.join(', ')})`;
@@ -442,11 +443,16 @@ function assertVariantAvailable(nemesis: Nemesis, variant: string, scope: Nemesi
   const reason = scope.whyVariantImpossible?.(`${name}:${variant}`) ?? null;
   if (reason !== null)
     throw new UsageError(`the fault "${name}:${variant}" is impossible: ${reason}`);
-  const absent = unavailable?.[scope.world];
-  const isAvailable = isAvailableIn(findVariantWorld(nemesis, scope), nemesis, variant);
-  if (absent?.variants.includes(variant) === true && !isAvailable) {
+  const { mechanisms, whyLacking } = worldTraits[scope.world];
+  const missing = findMissingMechanism(
+    { ...mechanisms, ...getMechanisms(nemesis, scope) },
+    nemesis,
+    variant,
+  );
+  if (missing !== undefined) {
+    const why = whyLacking?.[missing] ?? `it lacks the mechanism ${missing}`;
     throw new UsageError(
-      `the fault "${name}:${variant}" is impossible in --world ${scope.world}: ${absent.why}`,
+      `the fault "${name}:${variant}" is impossible in --world ${scope.world}: ${why}`,
     );
   }
   if (restrictToMode([variant], nemesis, scope).length > 0) return;

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import type { WorldName } from '../core/cluster/cluster.ts';
+import { isWorldName, worldTraits } from '../core/cluster/world-traits.ts';
 import {
   type BuiltProgram,
   buildOrdinaryProgram,
@@ -21,7 +22,7 @@ export function planProgram(
   world: WorldName,
 ): Pick<Plan, 'hasOpaqueNodes' | 'programSha256'> {
   const packages = listNodePackages(launch);
-  if (world === 'sim' && launch.isUserProgram) {
+  if (worldTraits[world].hasVirtualTime && launch.isUserProgram) {
     if (packages.length === 0) buildGuest();
     const built = listSimulatedPackages(launch).map(buildForSimulator);
     return { hasOpaqueNodes: true, ...(built.length > 0 && { programSha256: identify(built) }) };
@@ -30,8 +31,9 @@ export function planProgram(
   return { programSha256: identify(packages.map(buildOrdinaryProgram)) };
 }
 
-function usesHostBuild({ image }: Launch, world: string): boolean {
-  return world === 'local' || (world === 'docker' && image.kind === 'host');
+function usesHostBuild({ image }: Launch, world: WorldName): boolean {
+  const { runsCommands, isOnThisMachine } = worldTraits[world];
+  return runsCommands || (isOnThisMachine && image.kind === 'host');
 }
 
 function listNodePackages({ go, goByNode }: Launch): GoPackage[] {
@@ -55,8 +57,9 @@ export async function buildWithProgress(
   world: string,
   onNote: ((line: string) => void) | undefined,
 ): Promise<void> {
+  if (!isWorldName(world)) return;
   const { launch } = system;
-  if (world === 'sim') {
+  if (worldTraits[world].hasVirtualTime) {
     assertWorldSupported(system, world);
     // The container of a Mac gets the programs already built.
     if (!hasHost()) await buildEach(listSimulatedPackages(launch), createSimulatorBuild, onNote);

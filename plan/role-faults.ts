@@ -4,6 +4,7 @@ import {
   type Topology,
   listFaultableRoles,
 } from '../core/system/roles.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import type { PlannedFault } from '../core/run/run.ts';
 import {
   type FaultPlanOptions,
@@ -47,7 +48,8 @@ export function hasFaultsByRole(topology: Topology): boolean {
 export function listRoleFaults(
   scope: NemesisScope & { readonly usual: readonly string[] },
 ): NemesisChoice[] {
-  const databases = scope.world === 'local' ? (scope.databases ?? []) : [];
+  const hasProxies = 'intercept-statements' in worldTraits[scope.world].mechanisms;
+  const databases = hasProxies ? (scope.databases ?? []) : [];
   const isDatabase = (name: string): boolean => databases.some(({ role }) => role === name);
   // A server that the user started is not part of the topology, so any role may depend on it.
   const hasExternalServer = databases.some(({ server }) => typeof server !== 'string');

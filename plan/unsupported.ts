@@ -1,6 +1,7 @@
 import type { JsonObject } from '../core/json.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
+import { isAvailableIn } from '../core/faults/mechanisms.ts';
 import type { Plan } from '../core/run/run.ts';
-import { listSupportingWorlds } from '../core/faults/nemesis.ts';
 import { listFaultableRoles } from '../core/system/roles.ts';
 import type { System } from '../core/system/system.ts';
 import { type RecordEntry, createUntried } from '../core/verdict/obligations.ts';
@@ -30,7 +31,7 @@ export function listUnsupported(
   faults.push(...listUnaimedElections(plan, system));
   faults.push(...describeMissedPowerLoss(plan, system));
   if (
-    plan.world === 'local' &&
+    worldTraits[plan.world].runsCommands &&
     plan.nemesis.length > 0 &&
     system.launch.isUserProgram &&
     whyWorldUnsupported(system, 'sim') === null
@@ -80,7 +81,12 @@ function listUnsentOperations(plan: Plan, { system, workload }: Parts): RecordEn
 
 /** Gives the command that looks for data races in a simulated Go program. */
 function describeMissedRaces(plan: Plan, { launch }: System): RecordEntry[] {
-  if (plan.world !== 'sim' || launch.go === undefined || plan.systemFile === undefined) return [];
+  if (
+    !worldTraits[plan.world].hasVirtualTime ||
+    launch.go === undefined ||
+    plan.systemFile === undefined
+  )
+    return [];
   const command = `GOFLAGS=-race dtest run --system ${shellQuote(String(formatSystemFlag(plan)))} --world local --time 10s`;
   return [
     createUntried('data races', `the simulator runs one goroutine at a time; try ${command}`),
@@ -104,8 +110,7 @@ function describeMissedPowerLoss(plan: Plan, system: System): RecordEntry[] {
   const isStateless = listFaultableRoles(plan).every(({ kind }) => kind === 'replicas');
   if (!kinds.has('kill') || kinds.has('power') || isStateless) return [];
   const { power } = getNemeses(system);
-  const isAvailable =
-    power !== undefined && listSupportingWorlds(power)?.includes(plan.world) !== false;
+  const isAvailable = power !== undefined && isAvailableIn(plan.world, power);
   const remedy = `--nemesis power${isAvailable ? '' : ' in --world local or docker'}`;
   return [
     createUntried('power loss', `a kill keeps unsynced writes; ${remedy} finds a missing fsync`),

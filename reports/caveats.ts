@@ -31,10 +31,9 @@ export function listCaveats(run: Run): string[] {
   const mayLoseData = (span: FaultSpan): boolean =>
     getFaultAction(span) === 'stops' && !span.targets.every((node) => stateless.includes(node));
   if (storesNoData && faults.some(mayLoseData)) {
-    const why =
-      run.plan.world === 'kubernetes'
-        ? 'Some pods have no persistent volume'
-        : 'The nodes wrote nothing to their data directories';
+    const why = worldTraits[run.plan.world].hasPods
+      ? 'Some pods have no persistent volume'
+      : 'The nodes wrote nothing to their data directories';
     return [
       `${why}, and one was killed before the violation. The system may save its data too late. If it keeps its data in memory by design, set \`inMemory: true\` in its file, or run with --nemesis ${run.plan.nodes > 1 ? 'partition' : 'pause'}.`,
     ];

@@ -1,4 +1,5 @@
 import type { Run } from '../core/run/run.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import { formatShrinkCommand, listCaveats } from './caveats.ts';
 import { getExplanation } from './explanation/explain.ts';
 import { formatExplanation } from './explanation/text.ts';
@@ -84,7 +85,8 @@ function formatMetrics({ results }: Run): string[] {
 
 function formatNodeData({ dataPath, plan, results, facts }: Run): string[] {
   if (dataPath !== undefined) return [`node data  ${oneLine(dataPath, 500)}`];
-  const isGone = plan.world === 'kubernetes' && results.valid === 'invalid' && !('kept' in facts);
+  const isGone =
+    worldTraits[plan.world].hasPods && results.valid === 'invalid' && !('kept' in facts);
   return isGone ? ['node data  removed with the namespace; --keep leaves it there'] : [];
 }
 

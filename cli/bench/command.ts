@@ -1,5 +1,6 @@
 import { Args } from '@oclif/core';
 import { benchOptions } from '../../commands/bench/run/options.ts';
+import { isWorldName, worldTraits } from '../../core/cluster/world-traits.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
@@ -79,7 +80,10 @@ export default class Bench extends TestCommand {
       seed,
       store,
       // A project may run its tests in the simulator, but virtual time cannot be benchmarked.
-      world: world === 'sim' ? undefined : world,
+      world:
+        typeof world === 'string' && isWorldName(world) && worldTraits[world].hasVirtualTime
+          ? undefined
+          : world,
       ...givenOptions(line, benchOptions),
     };
     const named = [...(line.argv as string[]), ...String(system ?? '').split(',')];

@@ -1,15 +1,17 @@
 import { formats } from '../../histories/formats/index.ts';
+import { groupWorldsByMeans, listSupportingWorlds } from '../../core/faults/mechanisms.ts';
+import { worldNames } from '../../core/cluster/world-traits.ts';
 import { type CheckerEntry, checkers, sectionOf } from '../../checkers/index.ts';
 import { checkerUsage } from '../../checkers/usage.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import { formatDefault } from '../../core/options/settings.ts';
-import { type Nemesis, listSupportingWorlds } from '../../core/faults/nemesis.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { faultAliases, findFaultGroup, listFaultAliases } from '../../nemesis/catalog.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { mask } from '../../core/secrets/mask.ts';
-import { nemeses, groupMechanisms } from '../../nemesis/index.ts';
+import { nemeses } from '../../nemesis/index.ts';
 import { reporters } from '../../reports/index.ts';
 import type { DatabaseFinding } from '../../systems/databases/findings/finding.ts';
 import { databaseFindings } from '../../systems/databases/findings/index.ts';
@@ -19,7 +21,7 @@ import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { checkerOptions, modelledCheckers } from '../../histories/check/checker-options.ts';
 import { listSupportedWorkloads } from '../../plan/registry/parts.ts';
 import { supportsWorkload } from '../../plan/registry/workload-support.ts';
-import { loadWorld, worldNames } from '../../plan/worlds/worlds.ts';
+import { loadWorld } from '../../plan/worlds/worlds.ts';
 
 /** One entry of `dtest list --json`. Each kind adds structured fields. */
 export interface Entry {
@@ -187,13 +189,15 @@ function describeFault(nemesis: Nemesis): Entry {
     group,
     variants,
     aliases,
-    worlds: listSupportingWorlds(nemesis) ?? worldNames,
+    worlds: listSupportingWorlds(nemesis),
     prerequisites: requires?.prerequisites ?? null,
     more: [
       `variants: ${variants.map((variant) => `${name}:${variant}`).join(', ')}`,
       ...Object.entries(variantSummaries).map(([variant, text]) => `${name}:${variant}: ${text}`),
       ...aliases.map((alias) => `alias: ${alias} (${faultAliases[alias]?.join(' or ') ?? name})`),
-      ...groupMechanisms(nemesis).map(({ worlds, means }) => `${worlds.join(', ')}: ${means}`),
+      ...[...groupWorldsByMeans(nemesis)].map(
+        ([means, worlds]) => `${worlds.join(', ')}: ${means}`,
+      ),
       ...(requires?.prerequisites === undefined ? [] : [`requires ${requires.prerequisites}`]),
       ...(effects?.violatesAssumption === undefined
         ? []

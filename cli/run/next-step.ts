@@ -1,4 +1,5 @@
 import { formatArguments } from '../../plan/options/arguments.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { formatRunCommand } from '../../plan/command-line.ts';
 import { type TestFlags, testOptions } from '../../plan/options.ts';
 import { tryOptions } from '../../commands/try/options.ts';
@@ -55,13 +56,13 @@ export async function chooseNextStep(run: Run, given: GivenTest): Promise<NextSt
       command: formatRunCommand({ ...plan, timeMs }, system),
       purpose: 'lasts long enough for faults',
     };
-  if (results.exitCode !== exitCodes.valid || plan.world === 'existing') return again;
+  if (results.exitCode !== exitCodes.valid || !worldTraits[plan.world].startsNodes) return again;
   const flags = [
     ...formatArguments(testOptions, { ...given.options, system: undefined, world: undefined }),
     ...(given.workload === undefined ? [] : ['--workloads', given.workload]),
   ];
   if ((await whyNotSimulatedByCommand(system)) === null)
     return propose('campaign', [...flags, '--time-limit', '10m'], 'many runs, in the simulator');
-  if (plan.world !== 'local' && plan.world !== 'docker') return again;
+  if (!worldTraits[plan.world].isOnThisMachine) return again;
   return propose('campaign', [...flags, '--world', plan.world, '--seeds', '1..10'], 'more runs');
 }

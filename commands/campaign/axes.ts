@@ -16,7 +16,9 @@ export function planCombinations(
     [
       createAxis('system', options.systems),
       ...(options.workloads === undefined ? [] : [createAxis('workload', options.workloads)]),
-      ...(options.world === 'sim' ? [] : [createAxis('world', [options.world])]),
+      ...(options.world === campaignPlanOptions.world.default
+        ? []
+        : [createAxis('world', [options.world])]),
       createAxis('nemesis', options.nemesis, campaignPlanOptions.nemesis.separator),
       ...(options.set ?? []).map(createSettingAxis),
       ...variedNames.flatMap((name) => {

@@ -1,11 +1,11 @@
 import { parseArguments } from '../../plan/options/arguments.ts';
+import { isWorldName } from '../../core/cluster/world-traits.ts';
 import type { MeasuredProgram } from '../../plan/measure-program.ts';
 import { runOptions } from '../../plan/options.ts';
 import { createPlan } from '../../plan/plan.ts';
 import type { ProgramProfile } from '../../plan/program-profile.ts';
 import { findSystem } from '../../plan/registry/find-system.ts';
 import { type Parts, resolveParts } from '../../plan/registry/parts.ts';
-import { isWorldName } from '../../plan/worlds/worlds.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { Obligation } from '../../core/verdict/obligations.ts';
 import { type Parent, chooseAncestors } from './breeding.ts';

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { Completed, Option, Options, SeveralOption } from '../../core/options/option.ts';
+import { listWorldsWith } from '../../core/cluster/world-traits.ts';
 import { storeOption } from '../../plan/options/store.ts';
 import { type TestFlags, runOptions } from '../../plan/options.ts';
 import { trustValuesOption } from '../shared/saved-data/trust-option.ts';
@@ -94,7 +95,9 @@ export const campaignPlanOptions = {
   world: {
     kind: 'text',
     char: 'w',
-    values: ['sim', 'local', 'docker'],
+    values: listWorldsWith(
+      ({ hasVirtualTime, isOnThisMachine }) => hasVirtualTime || isOnThisMachine,
+    ),
     default: 'sim',
     group: 'System',
     description:

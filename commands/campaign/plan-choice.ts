@@ -9,13 +9,12 @@ import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { findSystem } from '../../plan/registry/find-system.ts';
 import { hasUsersClient, listUnusedOperations } from '../../plan/registry/further-workloads.ts';
 import { describeErasingFaults } from '../../plan/worlds/in-memory.ts';
-import { isWorldName } from '../../plan/worlds/worlds.ts';
 import { type Obligation, createUntried, nameSize } from '../../core/verdict/obligations.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { type Combination, type Planner, bindPlanner, extendPlanner } from './combinations.ts';
 import { listUndeclared, planFurtherWorkloads } from './further-planners.ts';
 import { nameOperation } from './run-evidence.ts';
-import { getNodeKind } from '../../core/cluster/world-traits.ts';
+import { getNodeKind, isWorldName, worldTraits } from '../../core/cluster/world-traits.ts';
 
 /** One value for each flag that the campaign varies. */
 export type Choice = ReadonlyMap<string, string>;
@@ -104,7 +103,8 @@ async function createMeasuredPlanner(
   const world = isWorldName(choices.world) ? choices.world : 'sim';
   // The runs of a simulated program follow its own time scale.
   const { go, isUserProgram } = parts.system.launch;
-  const hasOwnScale = go !== undefined || (isUserProgram === true && world === 'sim');
+  const hasOwnScale =
+    go !== undefined || (isUserProgram === true && worldTraits[world].hasVirtualTime);
   const time = choices.time === undefined && !hasOwnScale ? { time: '10s' } : {};
   // The saved words must give the same test without the configuration, also on another machine.
   const inherited = Object.entries(flags).filter(([name]) => !(name in given));

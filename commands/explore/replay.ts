@@ -1,4 +1,5 @@
 import { assertUnmasked } from '../../plan/masked-settings.ts';
+import { isWorldName, worldTraits } from '../../core/cluster/world-traits.ts';
 import { parseSetting } from '../../plan/settings.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { findSystem } from '../../plan/registry/find-system.ts';
@@ -36,7 +37,7 @@ export async function replayExploration(
   }
   const saved = await readExploration(path);
   const { inputs } = saved;
-  if (world !== 'local')
+  if (!isWorldName(world) || !('intercept-statements' in worldTraits[world].mechanisms))
     throw new UsageError(`expected --world local for an exploration, got ${world}`);
   const failed = saved.scenarios.filter(({ failures }) => failures.length > 0);
   if (failed.length === 0) {

@@ -1,4 +1,5 @@
 import { UsageError } from '../../core/failure.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { readBugFile } from '../shared/bugs/bug-file.ts';
 import { nameSystem, readProjectBugs } from '../shared/bugs/project-bugs.ts';
@@ -34,7 +35,7 @@ export async function openBug(
   }
   const system = await findSystem(options.system ?? admitBugSystem(file));
   const savedWorld = getPlanWorld(file.plan);
-  if (savedWorld === 'existing' && options.system === undefined) {
+  if (!worldTraits[savedWorld].startsNodes && options.system === undefined) {
     throw new UsageError(
       'expected --system FILE, because this bug would write to an existing cluster and inject faults many times; name its file as for dtest run',
     );

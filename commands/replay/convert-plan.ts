@@ -1,7 +1,7 @@
 import type { WorldName } from '../../core/cluster/cluster.ts';
+import { isAvailableIn } from '../../core/faults/mechanisms.ts';
 import type { Plan, PlannedFault } from '../../core/run/run.ts';
 import { defaultOf } from '../../core/options/settings.ts';
-import { isAvailableIn } from '../../core/faults/nemesis.ts';
 import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 import { type System, getDefaultNodes } from '../../core/system/system.ts';
 import { getNemeses } from '../../plan/registry/parts.ts';
@@ -127,7 +127,8 @@ function whyImpossible({ kind, variant }: PlannedFault, plan: Plan, system: Syst
   const nemesis = getNemeses(system)[kind];
   if (!nemesis || (kind === 'upgrade' && !upgrade)) return `it is not defined for ${system.name}`;
   if (!isAvailableIn(world, nemesis, variant)) return `${world} cannot inject it`;
-  const notSimulated =
-    world === 'sim' ? whySimulatedFaultUnsupported(system, `${kind}:${variant}`) : null;
+  const notSimulated = worldTraits[world].hasVirtualTime
+    ? whySimulatedFaultUnsupported(system, `${kind}:${variant}`)
+    : null;
   return notSimulated ?? whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes);
 }

@@ -1,4 +1,5 @@
 import { formatRoles } from '../../core/system/roles.ts';
+import { isWorldName } from '../../core/cluster/world-traits.ts';
 import type { Run } from '../../core/run/run.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { plural } from '../../reports/format.ts';
@@ -10,7 +11,6 @@ import {
   type WorldChooser,
   chooseWorld,
   guessWorld,
-  isWorldName,
 } from '../../plan/worlds/worlds.ts';
 import { assertWorldSupported } from '../../plan/worlds/compatibility.ts';
 import type { ScheduledFault } from '../../plan/fault-schedule.ts';

@@ -43,7 +43,7 @@ export async function shrink(call: ShrinkOptions = {}): Promise<ShrunkRun | Shru
   rejectHistoryFileOptions(ofFile, run);
   const failed = await openFailed(run, options.store);
   const { world } = failed.test.plan;
-  if (options.rerun && world === 'existing' && system === undefined) {
+  if (options.rerun && !worldTraits[world].startsNodes && system === undefined) {
     throw new UsageError(
       'expected --system FILE, because --rerun would write to an existing cluster and inject faults many times; name its file as for dtest run',
     );

@@ -1,5 +1,6 @@
 /* Derives other system files from what a trial has observed. `try-hypotheses.ts` tests them. */
 import type { Node } from '../../core/cluster/cluster.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { isMonitored } from '../../core/cluster/incarnation.ts';
 import { hasDataDirectory } from '../../core/cluster/real-node.ts';
 import type { Outcome } from '../../core/history/event.ts';
@@ -32,7 +33,12 @@ export function suspectStartOrder(
   finding: TryCheck,
   goal: Milestone,
 ): readonly Hypothesis[] {
-  if (world.name !== 'local' || nodes < 2 || system.launch.startIntervalMs !== undefined) return [];
+  if (
+    !worldTraits[world.name].runsCommands ||
+    nodes < 2 ||
+    system.launch.startIntervalMs !== undefined
+  )
+    return [];
   const changes = [{ field: 'startIntervalMs', value: '3000' }] as const;
   return [{ finding, changes, goal, explanation: passed }];
 }

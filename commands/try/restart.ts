@@ -1,4 +1,5 @@
 import type { Node } from '../../core/cluster/cluster.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { settleAll } from '../../core/concurrent/settle-all.ts';
 import {
@@ -164,6 +165,8 @@ const adviceOnRecovery = `${unknownCause}. A node restarts on the files that the
 export const adviceOnLoss = 'a run that kills nodes may report this as a violation';
 
 function adviseOnLoss({ cluster }: Trial): string {
-  const place = cluster.world === 'local' ? '' : '. Only what a node keeps in `dataDir` survives';
+  const place = worldTraits[cluster.world].runsCommands
+    ? ''
+    : '. Only what a node keeps in `dataDir` survives';
   return `${adviceOnLoss}${place}. Only if the service is meant to keep its data in memory, declare \`inMemory: true\``;
 }

@@ -1,5 +1,6 @@
 /* Tests the proposed lines against a response that is certainly an error. */
 import type { Node } from '../../core/cluster/cluster.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { formatOutcome } from './format-outcome.ts';
 import { type Change, type TryCheck, toExchanges } from './try-check.ts';
 import { marker } from './first-write.ts';
@@ -17,7 +18,8 @@ export async function withdrawUnsafeProposals(
 ): Promise<readonly TryCheck[]> {
   // Other clients get no response from a dead node.
   const runsProgram = trial.system.traits?.startsProcessPerOperation === true;
-  const mayKill = trial.cluster.world !== 'existing' && trial.whyUnsupported('kill') === null;
+  const mayKill =
+    worldTraits[trial.cluster.world].startsNodes && trial.whyUnsupported('kill') === null;
   if (!runsProgram || !mayKill || findings.every(({ change }) => change === undefined))
     return findings;
   await Promise.all(trial.cluster.nodes.map((each) => each.kill()));

@@ -6,9 +6,9 @@ import type { StatementProxies } from '../system/statement.ts';
 import type { VirtualNetwork } from '../simulation/virtual-network.ts';
 import type { SimulatedPrograms } from '../simulation/programs.ts';
 import type { Service } from './service.ts';
+import type { WorldName } from './world-table.ts';
 
-/** The environment in which nodes run. `existing` is a cluster that dtest did not start. */
-export type WorldName = 'docker' | 'kubernetes' | 'local' | 'sim' | 'existing';
+export type { WorldName };
 
 /** A TCP address, as reachable by the process that uses it. */
 export interface Address {

@@ -1,62 +1,19 @@
-import type { WorldName } from './cluster.ts';
+// What follows from the traits of a world, for code that must not depend on its name.
 import type { Plan } from '../run/run.ts';
+import { type WorldName, type WorldTraits, worldTraits } from './world-table.ts';
 
-/** The properties of a world. Code asks for the one that it depends on, not for the world's name. */
-export interface WorldTraits {
-  /** Whether waiting costs nothing, and a slow machine cannot be the cause of a missed deadline. */
-  readonly hasVirtualTime: boolean;
-  /** Whether a plan always gives the same history, so that one repetition reproduces a run. */
-  readonly isDeterministic: boolean;
-  /**
-   * Whether nodes run freely on an operating system, with its sockets, files and clocks. They may
-   * exit under a fault and must then be restarted, and some faults must be renewed while they last.
-   */
-  readonly hasRealProcesses: boolean;
-  /** Whether dtest starts the nodes, and so knows which of them should be running. */
-  readonly startsNodes: boolean;
-  /** Whether it keeps files of its nodes in `workDir`. */
-  readonly usesWorkDirectory: boolean;
-  /** Whether dtest can probe the links to verify that faults were healed. */
-  readonly canProbeLinks: boolean;
-  /** The default time between the starts of two faults. */
-  readonly faultIntervalMs: number;
-  /** How long the nodes may take to become ready after a restart or a healed fault. */
-  readonly restartTimeoutMs: number;
+export { recoveryStepMs, worldTraits } from './world-table.ts';
+
+export const worldNames = Object.keys(worldTraits) as readonly WorldName[];
+
+export function isWorldName(name: string): name is WorldName {
+  return Object.hasOwn(worldTraits, name);
 }
 
-/** How long each step of the recovery check waits for a healed cluster, unless it needs a restart's time. */
-export const recoveryStepMs = 30_000;
-
-const processTraits: WorldTraits = {
-  hasVirtualTime: false,
-  isDeterministic: false,
-  hasRealProcesses: true,
-  startsNodes: true,
-  usesWorkDirectory: false,
-  canProbeLinks: true,
-  faultIntervalMs: 5000,
-  restartTimeoutMs: recoveryStepMs,
-};
-
-export const worldTraits: Readonly<Record<WorldName, WorldTraits>> = {
-  docker: processTraits,
-  local: { ...processTraits, usesWorkDirectory: true },
-  // A new pod takes seconds to start, and its peers may have cached its old address for 30 s.
-  kubernetes: {
-    ...processTraits,
-    usesWorkDirectory: true,
-    faultIntervalMs: 10_000,
-    restartTimeoutMs: 90_000,
-  },
-  existing: { ...processTraits, startsNodes: false, canProbeLinks: false },
-  sim: {
-    ...processTraits,
-    hasVirtualTime: true,
-    isDeterministic: true,
-    hasRealProcesses: false,
-    canProbeLinks: false,
-  },
-};
+/** Lists the worlds whose traits pass a test. */
+export function listWorldsWith(test: (traits: WorldTraits) => boolean): readonly WorldName[] {
+  return worldNames.filter((name) => test(worldTraits[name]));
+}
 
 /** Returns how long dtest waits for nodes to become ready again. A restart may be as slow as the first start. */
 export function getRestartTimeoutMs(

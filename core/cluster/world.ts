@@ -1,4 +1,5 @@
 import type { Clock } from '../time/clock.ts';
+import type { KubernetesOptions } from '../system/kubernetes.ts';
 import type { Cluster, Node, WorldName } from './cluster.ts';
 import type { SimulatedEnvironment } from '../simulation/environment.ts';
 import type { FaultNeeds } from '../faults/fault-needs.ts';
@@ -41,6 +42,13 @@ export interface World {
   /** Resolves when the removals are complete, in a world where `clean` only starts them. */
   waitUntilClean?(options: CleanOptions): Promise<void>;
 }
+
+/** The export `createWorld` of a world's module. */
+export type CreateWorld = (
+  flags: KubernetesOptions,
+  /** Returns the local name of the helper image, which worlds of containers share. */
+  findHelperImage: () => Promise<string>,
+) => World;
 
 export interface CleanOptions {
   /** Whether the dtest process that owns this run (`WorldOptions.owner`) still runs. */

@@ -1,6 +1,7 @@
 import type { NodeActivity } from './ambush.ts';
+import type { Mechanism } from '../cluster/mechanism.ts';
 import type { Clock } from '../time/clock.ts';
-import { type Cluster, type WorldName, holdsTrafficFor } from '../cluster/cluster.ts';
+import { type Cluster, holdsTrafficFor } from '../cluster/cluster.ts';
 import type { FaultCluster, FaultNode } from './fault-cluster.ts';
 import type { JsonObject } from '../json.ts';
 import type { NodeId } from '../cluster/node-id.ts';
@@ -157,6 +158,11 @@ export interface Nemesis {
 
 /** The rules by which a plan selects a fault and its variants. */
 export interface FaultSelection {
+  /**
+   * @internal A bundled fault that `--nemesis all` selects, unless it needs one of the world's
+   * `optInMechanisms`. That alters the schedule of every seed, so a new fault should leave it out.
+   */
+  readonly isInAll?: boolean;
   /** Variants that are used only if the user names them. */
   readonly optInVariants?: readonly string[];
   /** @internal Those that must be named too, unless a campaign gives them a seed of their own. */
@@ -195,14 +201,14 @@ export interface FaultSelection {
 
 /** Where a fault is available, and what a world must prepare for it before the cluster starts. */
 export interface FaultRequirements {
-  /** The mechanism in each world that supports the fault. Default: every world supports it. */
-  readonly mechanisms?: Partial<Readonly<Record<WorldName, string>>>;
+  /** What a world must be able to do. Default: nothing, so every world supports the fault. */
+  readonly mechanisms?: readonly Mechanism[];
+  /** The further mechanism that each of some variants needs. */
+  readonly variantMechanisms?: Readonly<Record<string, Mechanism>>;
   /** The bundled faults that need the same of a system. It is refused wherever one of them is. */
   readonly like?: readonly string[];
   /** Further prerequisites, for the manual and `dtest list`. */
   readonly prerequisites?: string;
-  /** The variants that a world lacks although it supports others. */
-  readonly unavailableVariants?: Partial<Readonly<Record<WorldName, UnavailableVariants>>>;
   /** @internal It withdraws the DNS names of nodes, where the world can. */
   readonly withdrawsNames?: boolean;
   /** It changes the links between nodes. */
@@ -269,25 +275,6 @@ export function steersElections(
 /** Whether the targets of a variant depend on which node leads. */
 export function isRelativeToLeader(variant: string): boolean {
   return /leader|follower/.test(variant);
-}
-
-/** Lists the worlds that support a fault; undefined if all do. */
-export function listSupportingWorlds({
-  requires: { mechanisms } = {},
-}: Nemesis): readonly WorldName[] | undefined {
-  return mechanisms === undefined ? undefined : (Object.keys(mechanisms) as WorldName[]);
-}
-
-/** Whether a world supports a fault, and the variant if one is given. */
-export function isAvailableIn(world: WorldName, nemesis: Nemesis, variant?: string): boolean {
-  const absent: readonly (string | undefined)[] =
-    nemesis.requires?.unavailableVariants?.[world]?.variants ?? [];
-  return listSupportingWorlds(nemesis)?.includes(world) !== false && !absent.includes(variant);
-}
-
-export interface UnavailableVariants {
-  readonly variants: readonly string[];
-  readonly why: string;
 }
 
 /** The status that each node reported at one time, or null if it did not respond. */

@@ -16,5 +16,4 @@ export const transportSetting = {
     default: defaultTransport,
   }),
   // Simulated machines have no sockets.
-  worlds: ['docker', 'local'],
 } as const satisfies SettingSpec;

@@ -1,5 +1,6 @@
 // The ambushes on elections. Each is one script, for real nodes and for simulated ones.
 import type { TrafficHold } from '../../core/cluster/cluster.ts';
+import { isReal } from '../tally.ts';
 import { type ElectionVariant, electionTriggers } from '../../core/faults/election-triggers.ts';
 import type { FaultCluster } from '../../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -90,7 +91,7 @@ export async function runScript(
     const text = `${leader} ambushed as the leader (${fault.summary})`;
     if (run.admitAct?.({ kind: fault.kind, nodes: [leader], text }) === false) break;
     await script({ cluster, nodes, leader, standings, run, clock, rng, signal, record });
-    if (cluster.world !== 'sim') break;
+    if (isReal(cluster)) break;
     await clock.sleep(restMs, signal);
   } while (!signal.aborted);
   return tally;

@@ -1,8 +1,9 @@
 import { UsageError, messageOf } from '../../core/failure.ts';
+import { worldNames } from '../../core/cluster/world-traits.ts';
 import type { CleanOptions, World } from '../../core/cluster/world.ts';
 import { isOwnerAlive } from '../../worlds/shared/owner.ts';
 import { findSystem } from '../registry/find-system.ts';
-import { loadWorld, worldNames } from './worlds.ts';
+import { loadWorld } from './worlds.ts';
 
 export interface CleanResult {
   /** One line for each thing that was or could not be removed, starting with its world. */

@@ -1,9 +1,9 @@
 import type { WorldName } from '../../core/cluster/cluster.ts';
+import { listFaultsInAll } from '../faults-in-all.ts';
 import { listDeclaredClasses } from '../../core/faults/fault-action.ts';
 import { isHandover } from '../../core/faults/handover.ts';
 import type { System } from '../../core/system/system.ts';
 import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
-import { faultsInAll } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
 
 /**
@@ -35,7 +35,7 @@ export function whyFaultErasesMemory({ traits, extensions }: System, fault: stri
 /** Returns an entry for "not tried" with the faults that `inMemory` has turned off, or none. */
 export function describeErasingFaults(system: System, world: WorldName): readonly RecordEntry[] {
   // Every run lists a missing kill itself, with its remedy.
-  const kinds = faultsInAll[world].filter(
+  const kinds = listFaultsInAll(world).filter(
     (kind) => kind !== 'kill' && whyFaultErasesMemory(system, kind) !== null,
   );
   return kinds.length === 0

@@ -1,25 +1,13 @@
 import { fileURLToPath } from 'node:url';
 import type { WorldName } from '../../core/cluster/cluster.ts';
+import { isWorldName, worldNames, worldTraits } from '../../core/cluster/world-traits.ts';
 import type { KubernetesOptions } from '../../core/system/kubernetes.ts';
 import type { System } from '../../core/system/system.ts';
 import { UsageError } from '../../core/failure.ts';
-import type { World } from '../../core/cluster/world.ts';
+import type { CreateWorld, World } from '../../core/cluster/world.ts';
 import { whyWorldUnsupported } from './compatibility.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import { runAfterExit } from '../../core/host/watchdog.ts';
-
-/** Worlds are loaded on demand: the Docker client alone takes 0.2 s. */
-const loaders: Readonly<Record<string, (options: KubernetesOptions) => Promise<World>>> = {
-  docker: async () => withWatchdog((await import('../../docker/index.ts')).docker),
-  local: async () => withWatchdog((await import('../../worlds/local/index.ts')).local),
-  existing: async () => (await import('../../worlds/existing/index.ts')).existingWorld,
-  sim: async () => (await import('../../worlds/simulator/index.ts')).createSimulatedWorld(),
-  kubernetes: async (options) =>
-    (await import('../../worlds/kubernetes/world.ts')).createKubernetesWorld(
-      options,
-      findHelperImage,
-    ),
-};
 
 /** Has the watchdog remove each cluster that is not kept, if this process ends without doing so. */
 function withWatchdog(world: World): World {
@@ -48,18 +36,18 @@ export async function findHelperImage(): Promise<string> {
   return (await getImageReferences()).helper;
 }
 
-export const worldNames = Object.keys(loaders) as readonly WorldName[];
-
 /**
  * Imports and creates the environment in which nodes run, by name. Throws `UsageError` if it is
  * unknown.
  */
 export async function loadWorld(name: string, options: KubernetesOptions = {}): Promise<World> {
-  const load = loaders[name];
-  if (load === undefined) {
+  if (!isWorldName(name)) {
     throw new UsageError(`expected a world: auto, ${worldNames.join(', ')}; got "${name}"`);
   }
-  return load(options);
+  const { module, isOnThisMachine } = worldTraits[name];
+  const { createWorld } = (await import(module.href)) as { createWorld: CreateWorld };
+  const world = createWorld(options, findHelperImage);
+  return isOnThisMachine ? withWatchdog(world) : world;
 }
 
 /** An available world, and why it was chosen. */
@@ -130,10 +118,6 @@ function needsKubernetes(system: System | undefined): boolean {
   );
 }
 
-export function isWorldName(name: string): name is WorldName {
-  return Object.hasOwn(loaders, name);
-}
-
 /**
  * Returns the requested world or, for `auto`, one that the system supports, without checking that
  * it is available.
@@ -142,5 +126,6 @@ export function guessWorld(name: string, system: System): WorldName {
   if (isWorldName(name)) return name;
   if (needsKubernetes(system)) return 'kubernetes';
   if (system.existing === undefined && system.launch.image.kind === 'host') return 'local';
-  return worldNames.find((world) => whyWorldUnsupported(system, world) === null) ?? 'local';
+  const candidates: readonly WorldName[] = ['docker', 'local', 'existing', ...worldNames];
+  return candidates.find((world) => whyWorldUnsupported(system, world) === null) ?? 'local';
 }

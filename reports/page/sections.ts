@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../core/json.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { formatRoles } from '../../core/system/roles.ts';
 import type { Results, Run } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
@@ -77,7 +78,7 @@ const maxLinkedNodes = 9;
 /** Links to the files beside the report, and to the campaign that has saved the run. */
 function renderLinks({ plan, facts: { campaign } }: Run): Markup | null {
   // The nodes of an existing cluster keep their logs to themselves.
-  const count = plan.world === 'existing' ? 0 : Math.min(plan.nodes, maxLinkedNodes);
+  const count = worldTraits[plan.world].startsNodes ? Math.min(plan.nodes, maxLinkedNodes) : 0;
   const nameNode = createNodeNamer(plan);
   const logs = Array.from({ length: count }, (_, at) => `n${at + 1}`).map(
     (node) => markup` <a href="nodes/${node}/node.log">${nameNode(node)}</a>`,

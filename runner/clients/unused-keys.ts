@@ -1,4 +1,5 @@
 import type { Cluster, Node, WorldName } from '../../core/cluster/cluster.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import type { Json } from '../../core/json.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
 import type { Client, ConnectOptions, System } from '../../core/system/system.ts';
@@ -112,7 +113,7 @@ export function assertUpdatesHaveKeys(
   world: WorldName,
   { operations, reads = ['read'] }: Pick<Workload, 'operations' | 'reads'>,
 ): void {
-  if (world !== 'existing' || system.traits?.declaresKeys === true) return;
+  if (worldTraits[world].startsNodes || system.traits?.declaresKeys === true) return;
   const keyless = operations.filter(
     (op) => !reads.includes(op) && system.driver.ignoresKeys?.([op]) === true,
   );

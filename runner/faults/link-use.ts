@@ -4,6 +4,7 @@ import {
   type Network,
   formatLink,
 } from '../../core/cluster/cluster.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { blocksPeers } from '../../core/faults/fault-evidence.ts';
 import type { Test } from '../test.ts';
@@ -60,7 +61,7 @@ export function sampleLinks(
   if (readTraffic === undefined || !plan.faults.some(({ kind }) => blocksPeers(nemeses, kind))) {
     return undefined;
   }
-  const intervalMs = ['docker', 'kubernetes'].includes(plan.world)
+  const intervalMs = worldTraits[plan.world].runsImages
     ? containerSampleIntervalMs
     : sampleIntervalMs;
   const stopped = new AbortController();

@@ -1,4 +1,5 @@
 import type { DisruptionBudget } from '../../core/cluster/cluster.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { listFailoverRoles, listFaultableRoles } from '../../core/system/roles.ts';
 import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
 import type { FaultEffect, Plan } from '../../core/run/run.ts';
@@ -72,10 +73,9 @@ function describeMissedRestart({ plan, mayHaveRestarted, recovery }: UntriedFact
   // Replicas have no data to recover, so their kills have tested what a final restart would.
   const isStateless = listFaultableRoles(plan).every(({ kind }) => kind === 'replicas');
   if (recovery?.valid === 'valid' && recovery.details?.restarted === false && !isStateless) {
-    const why =
-      plan.world === 'kubernetes'
-        ? "some pods have no persistent volume, and are not declared as `kind: 'replicas'`"
-        : 'they wrote nothing to their data directories';
+    const why = worldTraits[plan.world].hasPods
+      ? "some pods have no persistent volume, and are not declared as `kind: 'replicas'`"
+      : 'they wrote nothing to their data directories';
     return [
       createUntried(
         'final restart of all nodes',

@@ -1,6 +1,8 @@
 // Derives the manual's lists of supported faults from the rules by which dtest refuses a fault.
 import type { WorldName } from '../../core/cluster/cluster.ts';
-import { type Nemesis, isAvailableIn } from '../../core/faults/nemesis.ts';
+import { listWorldsWith, worldTraits } from '../../core/cluster/world-traits.ts';
+import { findMissingMechanism, isAvailableIn } from '../../core/faults/mechanisms.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { System } from '../../core/system/system.ts';
 import { codes } from './markdown.ts';
 import { raft } from '../../systems/bundled/raft.ts';
@@ -21,7 +23,7 @@ const program: System = {
 export const stages: readonly Stage[] = [
   createSimulatedStage('simulated protocols', raft),
   createSimulatedStage('simulated programs', program),
-  ...(['local', 'docker', 'kubernetes', 'existing'] as const).map(createRealStage),
+  ...listWorldsWith(({ hasRealProcesses }) => hasRealProcesses).map(createRealStage),
 ];
 
 /** Names a stage, with those of the variants that it lacks. Returns undefined if it has none of them. */
@@ -46,15 +48,12 @@ function createSimulatedStage(title: string, system: System): Stage {
 }
 
 function createRealStage(world: WorldName): Stage {
+  const { mechanisms, namespaceMechanisms = mechanisms } = worldTraits[world];
   return {
     title: `\`${world}\``,
-    supports(nemesis, variant) {
-      // Links between network namespaces carry packets, as in Docker.
-      const isLikeDocker = world === 'local' && nemesis.requires?.impairsLinks === true;
-      return (
-        isAvailableIn(world, nemesis, variant) ||
-        (isLikeDocker && isAvailableIn('docker', nemesis, variant))
-      );
-    },
+    supports: (nemesis, variant) =>
+      [mechanisms, namespaceMechanisms].some(
+        (each) => findMissingMechanism(each, nemesis, variant) === undefined,
+      ),
   };
 }

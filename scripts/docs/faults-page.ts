@@ -1,6 +1,8 @@
 import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { worldNames } from '../../core/cluster/world-traits.ts';
+import { listFaultsInAll } from '../../plan/faults-in-all.ts';
 import { ambush } from '../../nemesis/ambush.ts';
-import { faultAliases, faultGroups, faultsInAll } from '../../nemesis/catalog.ts';
+import { faultAliases, faultGroups } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { duplicate, statement } from '../../nemesis/statement.ts';
 import { formatSupport, stages } from './fault-support.ts';
@@ -21,7 +23,7 @@ export function formatFaultsPage(): string {
     ...faults.flatMap((nemesis) => [`### ${nemesis.name}`, ...formatFault(nemesis)]),
     '## The faults of all',
     '`--nemesis all` selects these faults in each world, as far as the system supports them. Except for the workload `api`, it includes `ambush` only with `--swarm wide`, which is the default of a campaign. It leaves out `clock` if the system may rely on clocks, which dtest assumes of your own program.',
-    formatTerms(Object.entries(faultsInAll).map(([world, names]) => [world, codes(names)])),
+    formatTerms(worldNames.map((world) => [world, codes(listFaultsInAll(world))])),
     '## Aliases',
     'An alias selects the first of its faults that the world and the system support.',
     formatTerms(Object.entries(faultAliases).map(([alias, names]) => [alias, codes(names)])),

@@ -1,8 +1,9 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type SchemaGenerator, createGenerator } from 'ts-json-schema-generator';
+import type { SchemaGenerator } from 'ts-json-schema-generator';
 import { beforeAll, expect, it } from 'vitest';
 import { formatPage } from './format-page.ts';
+import { createSchemaGenerator } from './schema-generator.ts';
 import { formatList, joinPage } from './markdown.ts';
 import { expectGenerated } from './testing/expect-generated.ts';
 
@@ -23,7 +24,7 @@ const types = {
 
 let generator: SchemaGenerator;
 beforeAll(() => {
-  generator = createGenerator({
+  generator = createSchemaGenerator({
     path: join(import.meta.dirname, 'schema-types.ts'),
     tsconfig: join(root, 'tsconfig.json'),
     skipTypeCheck: true,

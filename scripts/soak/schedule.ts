@@ -1,6 +1,6 @@
 import type { RunFlags } from '../../plan/options.ts';
+import { isAvailableIn } from '../../core/faults/mechanisms.ts';
 import type { WorldName } from '../../core/cluster/cluster.ts';
-import { isAvailableIn } from '../../core/faults/nemesis.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { nemeses } from '../../nemesis/index.ts';

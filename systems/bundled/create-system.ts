@@ -1,4 +1,5 @@
 import { walBugs } from '../../bundled/server/wal/bugs/index.ts';
+import { listWorldsWith } from '../../core/cluster/world-traits.ts';
 import { summarizeStoreState } from '../../bundled/protocols/state-summaries/index.ts';
 import { readStoreKey } from '../../bundled/protocols/state-summaries/read-key.ts';
 import { type StoreName, stores } from '../../bundled/protocols/index.ts';
@@ -91,7 +92,7 @@ export function createBundledSystem(options: BundledOptions): System {
     settings: [
       ...(store.hasSessions ? [sessionsSetting, clientStallSetting] : []),
       ...store.settings,
-      transportSetting,
+      { ...transportSetting, worlds: listWorldsWith(({ isOnThisMachine }) => isOnThisMachine) },
       bugSetting(bugs),
     ],
     launch: {

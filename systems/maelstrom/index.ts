@@ -1,4 +1,5 @@
 import type { Node } from '../../core/cluster/cluster.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Exchange, supportsExchange } from '../../core/system/exchange.ts';
 import type { System } from '../../core/system/system.ts';
 import { parseCommand } from '../custom/commands.ts';
@@ -56,7 +57,7 @@ export function createMaelstromSystem(name: string): System {
     settings: maelstromSettings,
     constraints: {
       checkWorld: (world) =>
-        world === 'local'
+        worldTraits[world].relaysStreams
           ? null
           : 'its nodes communicate on their standard streams, which only the local world supports',
       violatedAssumption: (fault) => violatedAssumptions[fault] ?? null,

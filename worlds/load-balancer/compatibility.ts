@@ -10,7 +10,7 @@ import { worldTraits } from '../../core/cluster/world-traits.ts';
 export function whyNoLoadBalancer(system: System, world: WorldName): string | null {
   if (!worldTraits[world].hasRealProcesses)
     return 'the simulator has no sockets; use --world local or docker';
-  if (world === 'existing')
+  if (!worldTraits[world].startsNodes)
     return 'it is an existing cluster, and its clients connect to its `addresses`';
   if (system.launch.exchange !== undefined)
     return 'its nodes have no ports that clients connect to';

@@ -1,1 +1,6 @@
-export { createSimulatedWorld } from './world.ts';
+import type { CreateWorld } from '../../core/cluster/world.ts';
+import { createSimulatedWorld } from './world.ts';
+
+export { createSimulatedWorld };
+
+export const createWorld: CreateWorld = () => createSimulatedWorld();

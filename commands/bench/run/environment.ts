@@ -1,4 +1,5 @@
 import type { System } from '../../../core/system/system.ts';
+import { isWorldName } from '../../../core/cluster/world-traits.ts';
 import type { World } from '../../../core/cluster/world.ts';
 import { defaultThreadCount } from '../load/generator.ts';
 import { UsageError } from '../../../core/failure.ts';
@@ -6,7 +7,6 @@ import {
   type ChosenWorld,
   type WorldChooser,
   guessWorld,
-  isWorldName,
   loadWorld,
 } from '../../../plan/worlds/worlds.ts';
 import type { TestFlags } from '../../../plan/options.ts';

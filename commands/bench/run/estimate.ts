@@ -1,4 +1,5 @@
 import type { World } from '../../../core/cluster/world.ts';
+import { worldTraits } from '../../../core/cluster/world-traits.ts';
 import { plural, formatRoughDuration } from '../../../reports/format.ts';
 import { listCellParameters } from '../analysis/cells.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
@@ -13,9 +14,6 @@ export interface Estimate {
   readonly roundMs: number;
 }
 
-/** Approximate time per round to start and stop a cluster. */
-const overheadMs = { docker: 5000, kubernetes: 20_000, local: 1200, sim: 0, existing: 500 };
-
 /** Approximate time to preload a key. */
 const preloadMsPerKey = 0.15;
 /** Approximate time to check a history, as a fraction of the time that produced it. */
@@ -25,7 +23,7 @@ const checkFraction = 0.1;
 export function estimateDuration(request: BenchRequest, world: World): Estimate {
   const { objectives, subjects } = request;
   const searches = objectives.length * subjects.length * listCellParameters(request).length;
-  const overhead = subjects.every(isNullSystem) ? 300 : overheadMs[world.name];
+  const overhead = subjects.every(isNullSystem) ? 300 : worldTraits[world.name].overheadMs;
   const loadMs = computeRoundMs(request.timeMs);
   return {
     rounds: planRounds(request).length + searches * maxTries,

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { execa } from 'execa';
 import type { CpuAssignment, Pinning } from '../../../core/run/bench.ts';
+import { worldTraits } from '../../../core/cluster/world-traits.ts';
 import { isLinux, sysPath } from '../../../core/host/platform.ts';
 import { plural } from '../../../reports/format.ts';
 import { readAllowedCpus } from '../../../worlds/local/cpu-control.ts';
@@ -14,7 +15,7 @@ const minNodeCpus = 2;
 export async function planPinning(request: BenchRequest, threads: number): Promise<Pinning> {
   const { world, subjects, known } = request;
   if (!isLinux()) return { whyNot: 'it needs Linux' };
-  if (world !== 'local' && world !== 'docker')
+  if (!worldTraits[world].isOnThisMachine)
     return { whyNot: 'dtest does not run the nodes on this machine' };
   if (subjects.some(({ system }) => known[system]?.traits?.hasClientProcesses === true))
     return { whyNot: 'the clients are separate programs' };

@@ -2,6 +2,7 @@
 // for whatever saved data may not choose.
 import { dirname, relative } from 'node:path';
 import { UsageError } from '../../../core/failure.ts';
+import { worldTraits } from '../../../core/cluster/world-traits.ts';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
 import type { Plan } from '../../../core/run/run.ts';
 import { maskSecrets } from '../../../core/secrets/mask.ts';
@@ -19,7 +20,7 @@ export function admitBugSystem({ system, path }: BugFile): string {
 /** Formats the command. `plan` is any plan with the file's settings. */
 export function formatConfirmCommand(file: BugFile, system: System, plan: Plan): string {
   const needsSystem =
-    getPlanWorld(file.plan) === 'existing' || isRefused(() => admitBugSystem(file));
+    !worldTraits[getPlanWorld(file.plan)].startsNodes || isRefused(() => admitBugSystem(file));
   const named = system.file === undefined ? system.name : `./${relative('.', system.file.path)}`;
   const trust = { origin: queueOrigin, trustValues: false };
   const words = [

@@ -7,7 +7,7 @@ import { type Settings, defaultOf } from '../../../core/options/settings.ts';
 import type { Plan } from '../../../core/run/run.ts';
 import { maskData } from '../../../core/secrets/mask.ts';
 import type { System } from '../../../core/system/system.ts';
-import { worldTraits } from '../../../core/cluster/world-traits.ts';
+import { isWorldName, worldTraits } from '../../../core/cluster/world-traits.ts';
 import { toFlagName } from '../../../plan/options/accept.ts';
 import { parseArguments, readArguments } from '../../../plan/options/arguments.ts';
 import { maskedDefault } from '../../../plan/masked-settings.ts';
@@ -16,7 +16,6 @@ import { prepareTest, resolveWithParts } from '../../../plan/resolve-test.ts';
 import { parseSetting } from '../../../plan/settings.ts';
 import type { ProgressOptions } from '../../../plan/options/progress-options.ts';
 import type { Parts } from '../../../plan/registry/parts.ts';
-import { isWorldName } from '../../../plan/worlds/worlds.ts';
 
 /** Flags of `dtest run` by name, without their dashes. A repeated flag has a list. */
 export type PlanFlags = Readonly<Record<string, string | true | readonly string[]>>;

@@ -7,9 +7,8 @@ import {
 } from '../../../worlds/simulator/run-twice.ts';
 import { processor } from '../../../worlds/simulator/native/processors.ts';
 import { UsageError, messageOf } from '../../../core/failure.ts';
-import { worldTraits, getNodeKind } from '../../../core/cluster/world-traits.ts';
+import { getNodeKind, isWorldName, worldTraits } from '../../../core/cluster/world-traits.ts';
 import { simulate } from '../evaluate/simulate.ts';
-import { isWorldName } from '../../../plan/worlds/worlds.ts';
 
 /**
  * Checks determinism: simulates a plan twice and compares every step. A run that aborts must do so

@@ -1,4 +1,5 @@
-import type { WorldName } from '../../../core/cluster/cluster.ts';
+import { worldTraits } from '../../../core/cluster/world-traits.ts';
+import { type Mechanism, mechanismNames } from '../../../core/cluster/mechanism.ts';
 import { type Shape, assertShape, shapes } from '../../../core/options/definitions.ts';
 import type { FaultCluster } from '../../../core/faults/fault-cluster.ts';
 import { type JsonObject, isObject } from '../../../core/json.ts';
@@ -177,6 +178,13 @@ export function assertNemesis(nemesis: Nemesis): void {
     },
   });
   assertFaultName(nemesis.name);
+  const { mechanisms = [], variantMechanisms = {} } = nemesis.requires ?? {};
+  assertShape({ mechanisms }, "fault's `requires`", { required: { mechanisms: shapes.names } });
+  assertKnown(
+    [...mechanisms, ...Object.values(variantMechanisms)],
+    mechanismNames,
+    `a mechanism of ${nemesis.name}`,
+  );
 }
 
 function chooseTargets(
@@ -195,25 +203,20 @@ function chooseTargets(
   return { ...fault, summary: `${name}${of}`, data: { seed: context.rng.int(0, 2 ** 31) } };
 }
 
-const started: readonly WorldName[] = ['local', 'docker', 'kubernetes'];
-
-/** For each ability, the worlds that have it, and a bundled fault that needs the same of a system. */
-const support: Readonly<Record<FaultAbility, { worlds: readonly WorldName[]; like?: string }>> = {
-  kill: { worlds: [...started, 'existing', 'sim'], like: 'kill' },
-  pause: { worlds: [...started, 'existing', 'sim'], like: 'pause' },
-  wipe: { worlds: ['local', 'docker', 'sim'] },
-  files: { worlds: ['local', 'docker'] },
-  exec: { worlds: started },
-  cut: { worlds: [...started, 'existing', 'sim'], like: 'partition' },
-  impair: { worlds: started, like: 'congestion' },
+/** For each ability, what it needs of a world, and a bundled fault that needs the same of a system. */
+const support: Readonly<Record<FaultAbility, { mechanism: Mechanism; like?: string }>> = {
+  kill: { mechanism: 'kill', like: 'kill' },
+  pause: { mechanism: 'pause', like: 'pause' },
+  wipe: { mechanism: 'damage-data' },
+  files: { mechanism: 'edit-files' },
+  exec: { mechanism: 'exec' },
+  cut: { mechanism: 'cut-links', like: 'partition' },
+  impair: { mechanism: 'throttle-links', like: 'congestion' },
 };
 
 function listRequirements(uses: readonly FaultAbility[]): FaultRequirements {
-  const worlds = support.kill.worlds.filter((world) =>
-    uses.every((each) => support[each].worlds.includes(world)),
-  );
   return {
-    mechanisms: Object.fromEntries(worlds.map((world) => [world, uses.join(', ')])),
+    mechanisms: uses.map((each) => support[each].mechanism),
     like: uses.flatMap((each) => support[each].like ?? []),
     setsCuts: uses.includes('cut'),
     cutsLinks: uses.includes('cut') || uses.includes('impair'),
@@ -234,7 +237,7 @@ function explainUnsupported(uses: readonly FaultAbility[], cluster: FaultCluster
 
 /** An existing cluster must be healed soon. Elsewhere, a node may take minutes to start. */
 function getHookTimeoutMs({ world }: FaultCluster): number {
-  return world === 'existing' ? 60_000 : 300_000;
+  return worldTraits[world].startsNodes ? 300_000 : 60_000;
 }
 
 interface HookOptions {
