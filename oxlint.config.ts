@@ -46,7 +46,6 @@ const outside = [
   'histories/check/',
   'histories/review/',
   'plan/',
-  'whole-api/judge/controls.ts',
   'cli/',
   'scripts/',
   'bin/',

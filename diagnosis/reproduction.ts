@@ -1,5 +1,5 @@
 // Reads the shrunk requests that a verdict of the workload `api` carries.
-import type { ApiScript } from '../whole-api/script.ts';
+import type { ApiScript } from '../core/api/script.ts';
 import type { Reproduction } from '../core/verdict/cause.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { getVerdictEvidence } from './evidence/derive-evidence.ts';

@@ -1,5 +1,3 @@
-import { apiWorkloadName } from '../core/api/description.ts';
-import { chooseApiFaults, planApiFaults } from '../whole-api/plan.ts';
 import { intensities } from '../core/faults/nemesis.ts';
 import { rngOf } from '../core/math/rng.ts';
 import { countMinority, listFailoverRoles } from '../core/system/roles.ts';
@@ -28,6 +26,7 @@ import {
   isAllFaults,
   listNamedVariants,
   mergeChoices,
+  parseNemesis,
 } from './nemesis-choice.ts';
 import type { RunChoices } from './options.ts';
 import { planSchedule } from './plan-schedule.ts';
@@ -35,6 +34,7 @@ import { hasFaultsByRole, listRoleFaults, planRoleFaults } from './role-faults.t
 import type { Swarm } from './swarm.ts';
 import { whySimulatedFaultUnsupported } from '../worlds/simulator/go/support.ts';
 import { whyFaultErasesMemory } from './worlds/in-memory.ts';
+import { type Planner, getProcedure } from '../runner/procedure.ts';
 
 /** The user's fault options. */
 export interface FaultOptions extends Partial<RunChoices> {
@@ -119,7 +119,8 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
       ...(fullRestart && { fullRestart }),
     };
   }
-  if (parts.workload.name === apiWorkloadName) return draftApiFaults(options, context, scope);
+  const { planner } = getProcedure(parts.workload);
+  if (planner !== undefined) return draftByPlanner(planner, options, context, scope);
   const nemesis = options.nemesis?.trim() === 'default' ? undefined : options.nemesis;
   // Maelstrom's exercises assume that nodes never crash.
   const usesTopology =
@@ -139,18 +140,34 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
   return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, context)) };
 }
 
-function draftApiFaults(
-  { nemesis, swarm = 'off' }: FaultOptions,
+function draftByPlanner(
+  planner: Planner,
+  { nemesis = 'default', swarm = 'off' }: FaultOptions,
   context: FaultPlanContext,
   scope: NemesisScope,
 ): FaultDraft {
-  const { system } = context.parts;
-  const chosen = chooseApiFaults(
-    { nemesis, system, isSwarm: swarm !== 'off', seed: context.seed },
-    scope,
-  );
+  const { parts, world, nodes, seed } = context;
+  const parseIfPossible = (name: string): NemesisChoice[] => {
+    try {
+      return parseNemesis(name, scope);
+    } catch (error) {
+      if (error instanceof UsageError) return [];
+      throw error;
+    }
+  };
+  const parseWanted = () => (isAllFaults(nemesis) ? 'all' : parseNemesis(nemesis, scope));
+  const chosen = planner.chooseFaults({
+    system: parts.system,
+    world,
+    nodes,
+    seed,
+    isSwarm: swarm !== 'off',
+    wanted: nemesis.trim() === 'default' ? 'default' : parseWanted(),
+    listPossible: (names) =>
+      removeExcludedFaults(names.flatMap(parseIfPossible), nemesis, scope.known),
+  });
   const kinds = mergeChoices(chosen);
-  return { nemesis: nameFaults(kinds, scope), faults: planApiFaults(kinds, context) };
+  return { nemesis: nameFaults(kinds, scope), faults: planner.planFaults(kinds, context) };
 }
 
 /** A swarm may add variants that a fault's name does not select, and the user may have left those out. */

@@ -5,7 +5,6 @@
 // A seed must give the same run in `dtest run` and in a campaign, and whether or not the result was
 // cached. The measurement therefore has a fixed plan, which depends on neither the seed nor the
 // load.
-import { apiWorkloadName } from '../core/api/description.ts';
 import { findExitAtStart } from '../core/cluster/incarnation.ts';
 import { join } from 'node:path';
 import type { Cluster } from '../core/cluster/cluster.ts';
@@ -46,6 +45,7 @@ import { defaultLoad } from './swarm-profiles.ts';
 import { shouldMeasureSizes } from './value-sizes.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
 import { removeInside } from '../core/host/files.ts';
+import { getProcedure } from '../runner/procedure.ts';
 
 /**
  * The upper limit of the time scale. A slower failover is more likely a bug than a design, and
@@ -78,7 +78,7 @@ export async function measureProgram(
   parts: Parts,
   options: MeasureOptions,
 ): Promise<MeasuredProgram> {
-  if (getNodeKind(draft) !== 'program' || draft.workload === apiWorkloadName) return {};
+  if (getNodeKind(draft) !== 'program' || !getProcedure(parts.workload).needs.client) return {};
   const { system } = parts;
   const { isWideSwarm = false, needsCode = false, onNote } = options;
   const isGo = system.launch.go !== undefined;
@@ -215,7 +215,7 @@ async function experiment(
   wanted: Wanted,
 ): Promise<Measurement & { readonly files: readonly string[] }> {
   await using cleanup = new AsyncDisposableStack();
-  const started = await startCluster(test, listener, cleanup);
+  const started = await startCluster(test, getProcedure(test.workload).needs, listener, cleanup);
   const ready = await makeReady(started, cleanup);
   const { cluster, earlyStop } = started;
   if ('notReady' in ready) throw new Error(describeFailedStart(ready, cluster));

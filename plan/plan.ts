@@ -1,5 +1,3 @@
-import { apiWorkloadName } from '../core/api/description.ts';
-import { adaptApiPlan } from '../whole-api/plan.ts';
 import { randomInt } from 'node:crypto';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { WorldName } from '../core/cluster/cluster.ts';
@@ -52,6 +50,7 @@ import { planDate, planProgram } from './program.ts';
 import type { ProgramProfile } from './program-profile.ts';
 import { listProfilesForProgram } from './program-swarm.ts';
 import { planValueSizes } from './value-sizes.ts';
+import { getProcedure } from '../runner/procedure.ts';
 
 /** The run options after the system and workload have been resolved. */
 export type Choices = Omit<RunChoices, 'system'> &
@@ -141,7 +140,8 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...planQuietLoad(unchecked),
     ...planPromises({ workload, system }, { ...options, consistency }, unchecked),
   };
-  if (workload.name === apiWorkloadName) return adaptApiPlan(plan, system, options);
+  const { planner } = getProcedure(workload);
+  if (planner !== undefined) return planner.finishPlan(plan, system, options);
   assertFailFastSupported(plan, createChecker(plan, workload));
   return plan;
 }
@@ -161,7 +161,7 @@ function chooseSwarm(
   world: WorldName,
 ): Swarm | null {
   const { swarm = 'off', ancestors = [], seed } = options;
-  if (swarm === 'off' || workload.name === apiWorkloadName) return null;
+  if (swarm === 'off' || getProcedure(workload).planner !== undefined) return null;
   const planned = planNodes(system, world);
   const hasVisibleState = getNodeKind(planned) === 'protocol';
   const defaultNodes = Math.min(getDefaultNodes(system), hasVisibleState ? Infinity : 5);
@@ -279,11 +279,8 @@ function assertWorkloadSupported(
   const offered = [...system.driver.operations, ...ofBug];
   const missing = listMissingOperations(workload, offered);
   if (missing.length === 0) return;
-  if (workload.name === apiWorkloadName) {
-    throw new UsageError(
-      `the workload "api" needs a description, which the system "${system.name}" lacks; add a field such as \`api: './openapi.json'\` to a system file`,
-    );
-  }
+  const { planner } = getProcedure(workload);
+  if (planner !== undefined) throw new UsageError(planner.explainUnsupported(system));
   const fitting = listSupportedWorkloads(system).map(({ name }) => name);
   const format = (ops: readonly string[]): string => ops.map(toClientName).join(', ');
   const choice = fitting.length === 0 ? '' : `; its workloads are ${fitting.join(', ')}`;

@@ -1,4 +1,3 @@
-import { apiWorkloadName } from '../core/api/description.ts';
 import { type Operation, findRespondingNode } from '../core/history/history.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
 import type { Run } from '../core/run/run.ts';
@@ -13,6 +12,7 @@ import type { LinkedViolation } from '../diagnosis/links/violations.ts';
 import { createScene, findSymptom, getEndNs } from '../diagnosis/scene.ts';
 import { findFocus } from '../diagnosis/focus.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
+import { findScript } from '../diagnosis/reproduction.ts';
 
 /** A run that keeps the result of `findDebugMoment` after its timeline has been dropped. */
 interface WithDebugMoment {
@@ -41,8 +41,8 @@ export function formatDebugCommand(run: Run & WithDebugMoment): string | null {
 /** Returns a moment such as `n2@1.5s`, just before the first thing that is known to have gone wrong. */
 export function findDebugMoment(run: Run): string | undefined {
   const scene = getNodeKind(run.plan) === 'program' ? createScene(run) : null;
-  // The workload `api` knows the requests behind a violation, but no moment.
-  if (scene === null || run.plan.workload === apiWorkloadName) return undefined;
+  // A script has the requests behind a violation, but no moment.
+  if (scene === null || findScript(run.results.verdict) !== undefined) return undefined;
   const { first, recording } = findLinks(scene);
   const call = findCallOfCause(first, recording);
   if (call !== undefined) return formatMoment(call.node, call.timeNs - leadNs);

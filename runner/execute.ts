@@ -1,25 +1,13 @@
-import { apiWorkloadName } from '../core/api/description.ts';
-import { runApiPhases } from '../whole-api/perform/phases.ts';
 import { getSimulatorLimits } from '../core/simulation/simulator-limits.ts';
-import { compareStates } from './phases/catch-up.ts';
 import { type FailedStart, type Start, checkStart } from './phases/start-check.ts';
 import type { EventSink, RunListener, Test } from './test.ts';
-import {
-  type Execution,
-  collectExecution,
-  collectFailedStart,
-  collectUnfinished,
-} from './execution.ts';
-import { runFinalChecks } from './phases/final-checks/final-checks.ts';
-import { runMainPhase } from './phases/main-phase.ts';
+import { type Execution, collectFailedStart, collectUnfinished } from './execution.ts';
 import { type StartedCluster, startCluster } from './phases/start-cluster.ts';
 import { type Clients, connectClients } from './phases/connect-clients.ts';
-import { type Recording, finishRecording, startRecording } from './phases/recording.ts';
-import { recoverFromFaults } from './phases/after-faults.ts';
+import { startRecording } from './phases/recording.ts';
 import { Termination, abandonAfterTermination } from '../core/concurrent/termination.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
-import { unfinished } from './phases/outcomes.ts';
-import { isAtStandstill } from './findings/observation.ts';
+import { getProcedure } from './procedure.ts';
 
 export interface ExecutionListener extends RunListener {
   /** Called with what was recorded before the cluster stops, also if the harness has failed. */
@@ -37,7 +25,7 @@ export async function executeTest(
   listener: ExecutionListener,
 ): Promise<Execution> {
   await using cleanup = new AsyncDisposableStack();
-  const started = await startCluster(test, listener, cleanup);
+  const started = await startCluster(test, getProcedure(test.workload).needs, listener, cleanup);
   let recorded: Execution | undefined;
   try {
     return await runPhases(started, sink, cleanup, (execution) => {
@@ -65,7 +53,7 @@ export async function makeReady(
   const start = await checkStart(started);
   if ('notReady' in start) return start;
   started.cluster.programs?.markReady();
-  const clients = await connectClients(started, cleanup);
+  const clients = await connectClients(started, getProcedure(started.test.workload).needs, cleanup);
   return 'notReady' in clients ? { ...start, ...clients } : { ...started, ...clients, start };
 }
 
@@ -86,7 +74,7 @@ async function runPhases(
     const finished = await abandonAfterTermination(
       listener.signal,
       (signal) => test.clock.sleep(graceMs, signal),
-      () => runRecordedPhases(run),
+      () => getProcedure(test.workload).perform(run),
     );
     const execution =
       finished instanceof Termination ? await collectUnfinished(run, finished.message) : finished;
@@ -104,15 +92,3 @@ async function runPhases(
 
 /** After SIGTERM, healing and the final reads get this long. The check needs the rest of the deadline. */
 const terminationGraceMs = 2500;
-
-async function runRecordedPhases(run: Recording): Promise<Execution> {
-  if (run.test.plan.workload === apiWorkloadName) return runApiPhases(run);
-  const main = await runMainPhase(run);
-  const aftermath = await recoverFromFaults(run, main);
-  const catchUp = isAtStandstill(aftermath) ? unfinished : await compareStates(run);
-  const measurements = await finishRecording(run, aftermath);
-  const finalChecks = await runFinalChecks(run, { ...aftermath.phases, catchUp });
-
-  run.meter.enter('stopping');
-  return collectExecution(run, { main, aftermath, catchUp, measurements, finalChecks });
-}

@@ -1,5 +1,3 @@
-import type { ApiDescription } from '../core/api/description.ts';
-import type { Transcript } from '../whole-api/script.ts';
 import type { Address, Cluster, DisruptionBudget, Thrown } from '../core/cluster/cluster.ts';
 import { type History, historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
@@ -86,11 +84,6 @@ export interface Execution extends Measurements {
   readonly originNs?: number;
   /** What the machines of simulated programs have done, on the world's clock. */
   readonly machineEvents?: readonly TimedEvent[] | undefined;
-  /** What the workload `api` has seen. It has a description unless the plan listed its steps. */
-  readonly api?: {
-    readonly transcript: Transcript;
-    readonly description: ApiDescription | undefined;
-  };
 }
 
 interface PhaseResults {

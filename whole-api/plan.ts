@@ -1,57 +1,68 @@
 // Plans the workload `api`, whose faults come one at a time, between its requests or within one.
-import { isCrash, roundMs } from './script.ts';
+import { isCrash, roundMs } from './observations/transcript.ts';
 import { UsageError } from '../core/failure.ts';
 import { type Rng, rngOf } from '../core/math/rng.ts';
 import type { Plan, PlannedFault } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
 import { defaultEnvironment } from '../worlds/simulator/environment.ts';
 import type { NemesisChoice } from '../runner/faults/fault-plan.ts';
-import { removeExcludedFaults } from '../plan/excluded-faults.ts';
-import { type NemesisScope, isAllFaults, parseNemesis } from '../plan/nemesis-choice.ts';
+import type { FaultRequest, Planner } from '../runner/procedure.ts';
+import type { WorldName } from '../core/cluster/cluster.ts';
+import { apiOps } from '../core/api/description.ts';
 
 /** The observer must see that a node was down, or the fault would seem to have had no effect. */
 const faultMs = 400;
 /** A crash needs a run with the same beginning for comparison, which is cheapest without other faults. */
 const crashShare = 1 / 3;
 
-export interface ApiFaultOptions {
-  /** The value of `--nemesis`. */
-  readonly nemesis: string | undefined;
-  readonly isSwarm: boolean;
-  readonly system: System;
-  readonly seed: number;
+export const planner: Planner = {
+  adaptSystem,
+  explainUnsupported: ({ name }) =>
+    `the workload "api" needs a description, which the system "${name}" lacks; add a field such as \`api: './openapi.json'\` to a system file`,
+  chooseFaults,
+  planFaults,
+  finishPlan,
+};
+
+function adaptSystem(system: System): System {
+  const { driver, constraints } = system;
+  if (driver.api === undefined) return system;
+  const checkOwn = (world: WorldName): string | null => constraints?.checkWorld?.(world) ?? null;
+  const checkWorld = (world: WorldName): string | null => {
+    const need = 'the workload api needs nodes without a route out, and containers have one';
+    const isolated = (['sim', 'local'] as const).filter((each) => checkOwn(each) === null);
+    // The system's own advice would lead back to Docker.
+    if (isolated.length === 0)
+      return `${need}; add a \`command\` that starts the program on this machine, or remove \`api\``;
+    return world === 'kubernetes' || world === 'docker'
+      ? `${need}; use --world ${isolated.join(' or ')}`
+      : checkOwn(world);
+  };
+  return {
+    ...system,
+    driver: { ...driver, operations: [...driver.operations, apiOps.read, apiOps.write] },
+    constraints: { ...constraints, checkWorld },
+  };
 }
 
 /** Chooses the kinds of faults. Those that only disturb requests in flight are no part of `all`. */
-export function chooseApiFaults(options: ApiFaultOptions, scope: NemesisScope): NemesisChoice[] {
-  const { nemesis = 'default', isSwarm, seed } = options;
-  const isDefault = nemesis.trim() === 'default';
-  if (!isDefault && !isAllFaults(nemesis)) return parseNamed(nemesis, scope);
-  const usual = listUsualFaults(options, scope).flatMap((name) => {
-    try {
-      return parseNemesis(name, scope);
-    } catch (error) {
-      if (error instanceof UsageError) return [];
-      throw error;
-    }
-  });
-  const all = removeExcludedFaults(usual, nemesis, scope.known);
+function chooseFaults(request: FaultRequest): NemesisChoice[] {
+  const { wanted, isSwarm, seed } = request;
+  if (typeof wanted !== 'string') return wanted.map(restrictAmbush);
+  const all = request.listPossible(listUsualFaults(request));
   const { crashes = [], others = [] } = Object.groupBy(all, ({ nemesis: { name } }) =>
     name === 'ambush' ? 'crashes' : 'others',
   );
-  if (!isSwarm) return isDefault ? others : [...others, ...crashes];
+  if (!isSwarm) return wanted === 'default' ? others : [...others, ...crashes];
   const rng = rngOf(seed, 'api faults');
   const isCrashSeed = crashes.length > 0 && (others.length === 0 || rng.float() < crashShare);
   return isCrashSeed ? [rng.pick(crashes)] : others;
 }
 
-function listUsualFaults(
-  { system: { traits, extensions } }: ApiFaultOptions,
-  { world, topology }: NemesisScope,
-): string[] {
+function listUsualFaults({ system: { traits, extensions }, world, nodes }: FaultRequest): string[] {
   const mayRestartAll = traits?.fullRestart !== false;
   const variants = [
-    ...(topology.nodes > 1 || !mayRestartAll ? ['one'] : []),
+    ...(nodes > 1 || !mayRestartAll ? ['one'] : []),
     ...(mayRestartAll ? ['all'] : []),
   ];
   const kinds = world === 'sim' ? ['kill', 'stop', 'power'] : ['kill', 'stop'];
@@ -62,19 +73,17 @@ function listUsualFaults(
   ];
 }
 
-function parseNamed(text: string, scope: NemesisScope): NemesisChoice[] {
-  return parseNemesis(text, scope).map((choice) => {
-    if (choice.nemesis.name !== 'ambush') return choice;
-    const variants = choice.variants.filter((variant) => isCrash({ kind: 'ambush', variant }));
-    if (variants.length > 0) return { ...choice, variants };
-    throw new UsageError(
-      'expected ambush:kill or ambush:power with --world sim, which are the only ambushes of the workload api',
-    );
-  });
+function restrictAmbush(choice: NemesisChoice): NemesisChoice {
+  if (choice.nemesis.name !== 'ambush') return choice;
+  const variants = choice.variants.filter((variant) => isCrash({ kind: 'ambush', variant }));
+  if (variants.length > 0) return { ...choice, variants };
+  throw new UsageError(
+    'expected ambush:kill or ambush:power with --world sim, which are the only ambushes of the workload api',
+  );
 }
 
 /** Plans one round for each fault. Every kind occurs, a crash first and only once, and an operator's action before a restart. */
-export function planApiFaults(
+function planFaults(
   kinds: readonly NemesisChoice[],
   { seed, timeMs }: Pick<Plan, 'seed' | 'timeMs'>,
 ): PlannedFault[] {
@@ -108,7 +117,7 @@ function orderCycle(kinds: readonly NemesisChoice[], rng: Rng): NemesisChoice[] 
 }
 
 /** Gives a plan one client, and a simulation in which only its faults disturb the nodes. Throws if an option rules that out. */
-export function adaptApiPlan(
+function finishPlan(
   plan: Plan,
   { launch: { databases = [] } }: System,
   { concurrency = 1 }: { readonly concurrency?: number | undefined },

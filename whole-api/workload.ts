@@ -1,25 +1,37 @@
-import { apiOps, apiWorkloadName } from '../core/api/description.ts';
-import type { Workload } from '../core/workload/workload.ts';
+import { apiOps } from '../core/api/description.ts';
+import type { ProceduralWorkload } from '../runner/procedure.ts';
 import { none } from '../workloads/generators/combinators.ts';
+import { hasSeenNothing, judge } from './judge/examine.ts';
+import { perform } from './perform/phases.ts';
+import { planner } from './plan.ts';
+import { trial } from './trial.ts';
 
+const name = 'api';
 const summary = 'a restart, a replica or a crash does not change what the service answers';
 
-/**
- * Its requests depend on earlier answers, and its faults on its requests, so `whole-api/perform/` sends them in
- * place of a generator. Its verdict needs further runs, so `whole-api/judge/` replaces its checker.
- */
-export const api: Workload = {
-  name: apiWorkloadName,
+export const api: ProceduralWorkload = {
+  name,
   summary: `generated requests over the system's \`api\`: ${summary}`,
   operations: [apiOps.read, apiOps.write],
   reads: [apiOps.read],
+  procedure: {
+    needs: { client: false, isolation: true },
+    planner,
+    perform,
+    judge,
+    // The requests depend on the answers, so the plan's script or its seed stands for them.
+    createExplicitPlan: ({ plan }) => ({ plan, losses: [] }),
+    trial,
+    mayDiscard: hasSeenNothing,
+  },
   hasCustomGenerator: true,
   generator: () => none,
+  // It gets the histories that have no transcript, such as those of `dtest check`.
   checker: () => ({
-    name: apiWorkloadName,
+    name,
     summary,
     check: () => ({
-      checker: apiWorkloadName,
+      checker: name,
       valid: 'unknown',
       summary: 'answers can be compared only while nodes run; use dtest replay',
     }),

@@ -8,7 +8,7 @@ import { rngOf } from '../core/math/rng.ts';
 import type { WorkloadDefinition } from '../core/workload/workload.ts';
 import { assertGeneratorsWork, createCustomWorkload } from './custom-workload.ts';
 import { generators } from './generators/index.ts';
-import { workloads } from './index.ts';
+import { standardWorkloads as workloads } from './index.ts';
 
 const options = { keys: 2, opsPerKey: 50, readRatio: 0.5, concurrency: 2 };
 const base = { name: 'sums', operations: { write: 1, read: null }, reads: ['read'] };

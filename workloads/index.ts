@@ -1,5 +1,4 @@
 import type { Workload } from '../core/workload/workload.ts';
-import { api } from '../whole-api/workload.ts';
 import { append } from './append.ts';
 import { bank } from './bank.ts';
 import { counter } from './counter.ts';
@@ -22,8 +21,8 @@ import { txnListAppend, txnRwRegister } from './transactions.ts';
 import { watch } from './watch.ts';
 import { writeSkew } from './write-skew.ts';
 
-/** Every workload, by name. */
-export const workloads: Readonly<Record<string, Workload>> = {
+/** The workloads of the standard phases, by name. `plan/registry/workloads.ts` has all workloads. */
+export const standardWorkloads: Readonly<Record<string, Workload>> = {
   register,
   kv,
   rw,
@@ -47,6 +46,5 @@ export const workloads: Readonly<Record<string, Workload>> = {
   [kvCas.name]: kvCas,
   [kvScan.name]: kvScan,
   [kvTxn.name]: kvTxn,
-  api,
   leader,
 };

@@ -5,7 +5,7 @@ import { historyOf } from '../core/history/history.ts';
 import { rngOf } from '../core/math/rng.ts';
 import type { WorkloadOptions } from '../core/workload/workload.ts';
 import { none } from './generators/combinators.ts';
-import { workloads } from './index.ts';
+import { standardWorkloads as workloads } from './index.ts';
 
 const options: WorkloadOptions = { keys: 3, opsPerKey: 20, readRatio: 0.4, concurrency: 4 };
 

@@ -16,7 +16,7 @@ import { reporters } from '../../reports/index.ts';
 import type { DatabaseFinding } from '../../systems/databases/findings/finding.ts';
 import { databaseFindings } from '../../systems/databases/findings/index.ts';
 import { systems } from '../../systems/index.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from '../../plan/registry/workloads.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { checkerOptions, modelledCheckers } from '../../histories/check/checker-options.ts';
 import { listSupportedWorkloads } from '../../plan/registry/parts.ts';

@@ -1,7 +1,7 @@
 import { faultAliases, faultGroups } from '../../nemesis/catalog.ts';
 import { terminalWidth, textTable } from '../../reports/text-table.ts';
 import { wrapIndented } from '../../reports/wrap.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from '../../plan/registry/workloads.ts';
 import type { Catalog, Entry } from './catalog.ts';
 
 const overviewMargin = 13;

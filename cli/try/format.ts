@@ -1,4 +1,3 @@
-import { apiWorkloadName } from '../../core/api/description.ts';
 import { stripVTControlCharacters } from 'node:util';
 import { type Exchange, type TryCheck, listApplicable } from '../../commands/try/try-check.ts';
 import type { TryResult } from '../../commands/try/try-system.ts';
@@ -17,6 +16,8 @@ import {
 import { count, plural } from '../../reports/format.ts';
 import { formatHeadline } from '../../reports/headline.ts';
 import { screenWidth } from '../../reports/wrap.ts';
+import { getProcedure } from '../../runner/procedure.ts';
+import { workloads as bundledWorkloads } from '../../plan/registry/workloads.ts';
 
 const signs = { good: '✓', wrong: '✗', unclear: '?', skipped: '-' } as const;
 /** One fault of a program often fails two checks. Each further one may lengthen the output by this much. */
@@ -105,12 +106,18 @@ function listNotes({ findings, worldFallback, valid }: TryResult): string[] {
   return [
     // A run tests only what the service accepts.
     ...findings
-      .filter(({ workload, result }) => workload === apiWorkloadName && result === 'good')
+      .filter((check) => check.result === 'good' && isTrial(check))
       .map(({ came, next }) => (next === undefined ? came : `${came}; ${next}`)),
     ...(hasProposal ? ['The checks after a proposed edit ran with that edit.'] : []),
     ...(isStuck ? ['dtest has no further edit to propose. A run may meet the same failures.'] : []),
     ...(worldFallback === undefined ? [] : [worldFallback]),
   ];
+}
+
+function isTrial({ workload }: TryCheck): boolean {
+  return Object.values(bundledWorkloads).some(
+    (each) => each.name === workload && getProcedure(each).trial !== undefined,
+  );
 }
 
 function listUntried(tried: TryResult, { verbose }: TryOutput): string[] {

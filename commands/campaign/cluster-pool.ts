@@ -1,8 +1,6 @@
 import { forEachConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
-import { apiWorkloadName } from '../../core/api/description.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { classifyFailure } from '../../diagnosis/failure-kind.ts';
-import { hasSeenNothing } from '../../whole-api/judge/examine.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { RunAborted, executeRun } from '../shared/runs/saved-run.ts';
 import { loadWorld } from '../../plan/worlds/worlds.ts';
@@ -10,6 +8,7 @@ import { removeOwnDirectory } from '../../core/host/files.ts';
 import { type Digest, createHarnessErrorDigest, createDigest } from './digest.ts';
 import { type RunPool, createUnsaved } from './simulator-pool.ts';
 import type { SaveResult } from './thread.ts';
+import { getProcedure } from '../../runner/procedure.ts';
 
 /** The result of a run and its saved files. */
 interface ClusterRun {
@@ -42,9 +41,7 @@ export function createClusterPool({ atOnce, store, campaign }: ClusterOptions): 
       forEachConcurrent(jobs, { workers: atOnce, signal }, async (job, broken) => {
         const startMs = performance.now();
         const { plan } = job;
-        // `--time` bounds any other run, but not the control runs that examine a difference.
-        const stop = plan.workload === apiWorkloadName ? signal : undefined;
-        const ran = await runOnCluster(plan, { store, campaign }, stop);
+        const ran = await runOnCluster(plan, { store, campaign }, signal);
         runsByPlan.set(plan, ran);
         if (!broken.aborted && !ran.isAbandoned)
           onResult(job, ran.digest, performance.now() - startMs);
@@ -66,10 +63,13 @@ export function createClusterPool({ atOnce, store, campaign }: ClusterOptions): 
 export async function runOnCluster(
   plan: Plan,
   { store, campaign }: Pick<ClusterOptions, 'store' | 'campaign'>,
-  signal?: AbortSignal,
+  stop?: AbortSignal,
 ): Promise<ClusterRun> {
+  let signal: AbortSignal | undefined;
   try {
     const [parts, world] = await Promise.all([loadParts(plan), loadWorld(plan.world)]);
+    const { mayDiscard } = getProcedure(parts.workload);
+    if (mayDiscard !== undefined) signal = stop;
     const request = { plan, parts, world, store, keep: false, facts: { campaign } };
     const { run, directory, problems } = await executeRun(
       { ...request, dropsValid: true },
@@ -80,7 +80,9 @@ export async function runOnCluster(
       digest: createDigest({ ...run, virtualNs: 0, events: 0 }, null),
       saved: { path: directory.path, failure, problems },
       isAbandoned:
-        signal?.aborted === true && run.results.valid === 'unknown' && hasSeenNothing(run.results),
+        signal?.aborted === true &&
+        run.results.valid === 'unknown' &&
+        mayDiscard?.(run.results) === true,
     };
   } catch (error) {
     const path = error instanceof RunAborted ? error.path : null;

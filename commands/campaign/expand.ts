@@ -4,7 +4,7 @@ import { parseSetting } from '../../plan/settings.ts';
 import { UsageError } from '../../core/failure.ts';
 import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
 import { bundledSystems } from '../../systems/index.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from '../../plan/registry/workloads.ts';
 import type { Planner } from './combinations.ts';
 import { type Choice, type PlanningProgress, planChoice } from './plan-choice.ts';
 

@@ -1,7 +1,7 @@
 import type { CheckerOptions } from '../../checkers/index.ts';
 import type { PlannedCheckerOptions } from '../../core/workload/workload.ts';
 import { planFile } from '../../results/run-directory.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from '../../plan/registry/workloads.ts';
 import { createChecker, listCheckerFlags } from '../../plan/checker-options.ts';
 import { type PortablePlan, findSavedWorkload } from '../shared/saved-data/saved-paths.ts';
 import { findOrigin, getFileOrigin } from '../shared/saved-data/trust.ts';

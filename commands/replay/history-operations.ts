@@ -5,7 +5,7 @@ import type { PlannedOperation } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import { guessChecker } from '../../histories/check/guess-checker.ts';
 import { isMicroOperation, kinds } from '../../histories/events/transactions.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from '../../plan/registry/workloads.ts';
 import { listSupportedWorkloads } from '../../plan/registry/parts.ts';
 
 /** The names that workloads have for the operations of linearizable stores and counters. */

@@ -5,6 +5,7 @@ import { defaultRunOptions } from '../../plan/options.ts';
 import { getBundledParts } from '../../plan/registry/parts.ts';
 import { createPlan } from '../../plan/plan.ts';
 import { planRepetition } from './repetition.ts';
+import { standardProcedure } from '../../runner/procedure.ts';
 
 const parts = getBundledParts('register', 'raft');
 const plan = createPlan(parts, 'local', { ...defaultRunOptions, time: '40s', seed: 1 });
@@ -23,7 +24,7 @@ function record(own: Plan, recorded: readonly object[], mainEndMs: number): Reco
 it.each([3000, 40_000])(
   'the replay of a main phase of %i ms ends with its last operation',
   (endMs) => {
-    const repetition = planRepetition(record(plan, events, endMs), false).plan;
+    const repetition = planRepetition(standardProcedure, record(plan, events, endMs), false).plan;
     expect(repetition.operations).toHaveLength(3);
     expect(repetition.ops).toBe(2);
   },
@@ -50,7 +51,8 @@ it.each([
   }));
   const reads = [1e9, 2e9, 3e9, 4e9].map((timeNs) => ({ ...read, timeNs }));
   const all = [...recorded, ...reads].sort((a, b) => a.timeNs - b.timeNs);
-  const repeat = (own: Plan): Plan => planRepetition(record(own, all, 4100), true).plan;
+  const repeat = (own: Plan): Plan =>
+    planRepetition(standardProcedure, record(own, all, 4100), true).plan;
   const repetition = repeat({ ...plan, ...changes, faults: [healed, active] });
   expect(repetition.operations?.map(({ atNs }) => atNs / 1e9)).toEqual(seconds);
   expect(repetition.faults).toMatchObject([healed, { ...active, durationMs }]);

@@ -1,18 +1,22 @@
-import { apiWorkloadName } from '../../core/api/description.ts';
 import type { Plan, PlannedOperation } from '../../core/run/run.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
-import { type Repetition, createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
+import type { Repetition } from '../../runner/schedule/explicit-plan.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { getPlannedOperations, withFaults } from '../../runner/shrink/plan-parts.ts';
 import { type SavedRun, readStatusSamples } from '../shared/runs/open-run.ts';
+import type { Procedure } from '../../runner/procedure.ts';
 
 /** An early stop cut the last faults short, and the next failover may be slower. */
 export const minSlackMs = 1500;
 
 /** Plans a run that repeats a recorded one, and whose main phase ends with its last operation. */
-export function planRepetition(recorded: RecordedRun, hasFailed: boolean): Repetition {
-  const { plan: explicit, ...record } = createExplicitPlan(recorded);
-  if (explicit.workload === apiWorkloadName) return { plan: explicit, ...record };
+export function planRepetition(
+  procedure: Procedure,
+  recorded: RecordedRun,
+  hasFailed: boolean,
+): Repetition {
+  const { plan: explicit, ...record } = procedure.createExplicitPlan(recorded);
+  if (explicit.operations === undefined) return { plan: explicit, ...record };
   const operations = getPlannedOperations(explicit);
   const plan = { ...explicit, ops: countMainOperations(operations) };
   if (!hasFailed) return { plan, ...record };

@@ -8,7 +8,6 @@ import { worldTraits } from '../../core/cluster/world-traits.ts';
 import type { Target } from '../../diagnosis/bugs/attempts.ts';
 import { findRemembered } from '../../diagnosis/bugs/matching.ts';
 import { findScript } from '../../diagnosis/reproduction.ts';
-import { withScript } from '../../whole-api/script-plan.ts';
 import { type Repetition, listSentOperations } from '../../runner/schedule/explicit-plan.ts';
 import { systems } from '../../systems/index.ts';
 import type { BugFile } from '../shared/bugs/bug-file.ts';
@@ -43,6 +42,8 @@ import {
   hasProcessorChanged,
   listChangedFiles,
 } from '../../worlds/simulator/native/program-files.ts';
+import { withScript } from '../../runner/shrink/plan-parts.ts';
+import { getProcedure } from '../../runner/procedure.ts';
 
 /** The bug that a replay looks for. */
 export interface FollowedBug extends Target {
@@ -158,7 +159,7 @@ export async function openSaved(
   );
   const listed = await convert(
     script === undefined
-      ? planRepetition(recorded, saved.results.valid === 'invalid')
+      ? planRepetition(getProcedure(parts.workload), recorded, saved.results.valid === 'invalid')
       : { plan: withScript(plan, script), losses: [] },
   );
   const isChanged = changes.length > 0;

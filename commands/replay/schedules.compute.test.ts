@@ -6,6 +6,7 @@ import { simulate } from '../shared/evaluate/simulate.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { drawSpans, expectNoService, readSpans, toSchedule } from '../testing/schedules.ts';
 import { planRepetition } from './repetition.ts';
+import { standardProcedure } from '../../runner/procedure.ts';
 
 async function record(faults: readonly ScheduledFault[], choices: PlanChoices = {}) {
   const plan = planBundled({
@@ -24,7 +25,7 @@ async function record(faults: readonly ScheduledFault[], choices: PlanChoices = 
 it('the spans of a run equal its schedule, and so do those of its replay', async () => {
   const property = fc.property(drawSpans(5), fc.nat(1000), async (spans, seed) => {
     const run = await record(toSchedule(spans), { seed });
-    const { plan, losses } = planRepetition(run, false);
+    const { plan, losses } = planRepetition(standardProcedure, run, false);
     const again = await simulate({ ...plan, seed: seed + 1 });
     expect(losses).toEqual([]);
     for (const { history } of [run, again.execution]) {
@@ -47,7 +48,7 @@ it.each([1, 2, 3, 4, 5, 6])('a replay can inject all random faults of seed %i', 
     seed,
   });
   const { execution } = await simulate(first);
-  const { plan } = planRepetition({ ...execution, plan: first }, false);
+  const { plan } = planRepetition(standardProcedure, { ...execution, plan: first }, false);
   const again = await simulate({ ...plan, seed: seed + 100 });
   expect(plan.faults).toHaveLength(readSpans(execution.history).length);
   expect(findDeviations({ plan, history: again.execution.history })).toEqual([]);

@@ -9,6 +9,7 @@ import { readStatusSamples } from '../shared/runs/open-run.ts';
 import { findSymptom, nameOtherFailure } from '../../diagnosis/evidence/symptom.ts';
 import type { Reduction, RunSearch } from './failed-run.ts';
 import { planFromSchedule } from './scheduled-plan.ts';
+import { getProcedure } from '../../runner/procedure.ts';
 
 /** The shares of the budget by which each stage ends. The rest is for the reports. */
 const shares = { search: 0.6, replays: 0.9 };
@@ -35,7 +36,11 @@ export async function searchCluster(first: Plan, search: RunSearch): Promise<Red
   const isMinimal = !isSpent();
   const statusSamples = await readStatusSamples(toRunDirectory(run.path));
   const mainEndNs = 1e6 * run.results.stats.durationMs;
-  const { plan: replay } = planRepetition({ ...run, statusSamples, mainEndNs }, true);
+  const { plan: replay } = planRepetition(
+    getProcedure(request.parts.workload),
+    { ...run, statusSamples, mainEndNs },
+    true,
+  );
   const necessity = await measureNecessity(
     replay,
     (plan) => {

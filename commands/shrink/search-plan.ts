@@ -4,7 +4,6 @@ import type { Verdict } from '../../core/verdict/verdict.ts';
 import { type BugPattern, isFollowed } from '../../diagnosis/bugs/matching.ts';
 import { createScene, getEndNs } from '../../diagnosis/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
-import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { releaseTargets } from '../../runner/schedule/schedule.ts';
 import { type Necessity, measureNecessity } from '../../runner/shrink/necessity.ts';
@@ -17,6 +16,7 @@ import type { Parts } from '../../plan/registry/parts.ts';
 import { type AttemptPool, type AttemptResult, planSeeds } from '../shared/attempts/pool.ts';
 import type { Budget } from '../../plan/options/budget.ts';
 import { type Symptom, hasSameSymptom } from '../../diagnosis/evidence/symptom.ts';
+import { type Procedure, getProcedure } from '../../runner/procedure.ts';
 
 export interface PlanSearch {
   /** The bug that a smaller run must show. */
@@ -44,7 +44,8 @@ export async function searchPlan(
 ): Promise<(Shrunk<Plan> & { readonly necessity: Necessity }) | null> {
   const { bug, isFirstBug, verdict, budget, parts, pool, onAttempt } = search;
   const { system, workload } = parts;
-  const setup = extractSetup(createExplicitPlan(recorded).plan, workload.setup ?? []);
+  const procedure = getProcedure(workload);
+  const setup = extractSetup(procedure.createExplicitPlan(recorded).plan, workload.setup ?? []);
   // The first plan that fails again sets the symptom, since only a repetition has status samples.
   let original: Symptom | undefined;
   const isSame: FailureTest = ({ bugs, symptom }) => {
@@ -54,7 +55,7 @@ export async function searchPlan(
     return hasSameSymptom(original, symptom);
   };
   const testWith = createCandidateTest({ budget, pool, setup }, isSame);
-  const first = await findReproducingPlan(recorded, testWith(1));
+  const first = await findReproducingPlan(procedure, recorded, testWith(1));
   if (first === null) return null;
   const { best, isMinimal } = await shrink(setup.without(first), {
     passes: listPlanPasses({
@@ -161,10 +162,14 @@ function fractionRemoved(plan: Plan, best: Plan): number {
  * reproduce the failure, faults are pinned to their recorded nodes, and finally all targets are
  * chosen again.
  */
-async function findReproducingPlan(recorded: RecordedRun, test: Test<Plan>): Promise<Plan | null> {
-  const explicit = createExplicitPlan(recorded).plan;
+async function findReproducingPlan(
+  procedure: Procedure,
+  recorded: RecordedRun,
+  test: Test<Plan>,
+): Promise<Plan | null> {
+  const explicit = procedure.createExplicitPlan(recorded).plan;
   const live = explicit.faults.map(releaseTargets);
-  const pinned = createExplicitPlan(recorded, 'none').plan;
+  const pinned = procedure.createExplicitPlan(recorded, 'none').plan;
   for (const plan of [explicit, pinned, { ...explicit, faults: live }]) {
     const failed = await test(plan, plan);
     if (failed !== null) return failed;

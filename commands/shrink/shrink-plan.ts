@@ -1,12 +1,10 @@
-import { listWrites } from '../../whole-api/script.ts';
+import { listWrites } from '../../core/api/script.ts';
 import { findScript } from '../../diagnosis/reproduction.ts';
-import { withScript } from '../../whole-api/script-plan.ts';
 import { join } from 'node:path';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Plan, Run } from '../../core/run/run.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { duration, plural } from '../../reports/format.ts';
-import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
 import { planFile, readJson, toRunDirectory, writeJson } from '../../results/run-directory.ts';
@@ -29,6 +27,8 @@ import { createScheduledPlan } from './scheduled-plan.ts';
 import { searchCluster } from './search-cluster.ts';
 import { searchPlan } from './search-plan.ts';
 import type { FailedRun, Reduction, RunSearch, ShrinkWork } from './failed-run.ts';
+import { withScript } from '../../runner/shrink/plan-parts.ts';
+import { getProcedure } from '../../runner/procedure.ts';
 
 /** The result of shrinking a run by running smaller ones. */
 export interface ShrunkRun extends Omit<Reduction, 'run'> {
@@ -57,7 +57,9 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const recorded = await readRecordedRun(saved);
   const script = findScript(failed.results.verdict, failed.bug.cause?.violation.summary);
   const isReal = !worldTraits[plan.world].isDeterministic && script === undefined;
-  const first = isReal ? createScheduledPlan(recorded, parts) : createExplicitPlan(recorded).plan;
+  const first = isReal
+    ? createScheduledPlan(recorded, parts)
+    : getProcedure(parts.workload).createExplicitPlan(recorded).plan;
   assertValuesTrusted(first, parts.system, { ...work, origin });
   const budget = createBudget(work.budget ?? (isReal ? '5m' : undefined), work.signal);
   const { world } = await chooseWorld(plan.world, parts.system, work);
@@ -142,7 +144,7 @@ async function searchSimulation(
   return { run, isMinimal, ...necessity, ...(experiment && { experiment }) };
 }
 
-/** A run of the workload `api` has shrunk its requests already, so they only need a run of their own. */
+/** The script of a verdict is shrunk already, so it only needs a run of their own. */
 async function repeatScript(
   plan: Plan,
   { request, work, budget }: RunSearch,

@@ -1,5 +1,5 @@
 import type { Plan } from '../../core/run/run.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from '../../plan/registry/workloads.ts';
 import { planCommand } from './plans.ts';
 
 const small = '--world sim --nodes 3 --rate 60 --time 4s --nemesis-interval 1s --invariants off';

@@ -1,4 +1,3 @@
-import { apiWorkloadName } from '../../core/api/description.ts';
 import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { formatRoles } from '../../core/system/roles.ts';
@@ -29,12 +28,14 @@ import {
 } from '../../plan/worlds/compatibility.ts';
 import { type WorldChooser, guessWorld } from '../../plan/worlds/worlds.ts';
 import { proposeEdits } from './edits.ts';
-import { tryGeneratedRequests } from './generated-requests.ts';
+import { tryProcedures } from './procedures.ts';
 import { type TryCheck, getCheckValidity } from './try-check.ts';
 import { type TryFlags, tryOptions } from './options.ts';
 import { tryWithProposals } from './try-hypotheses.ts';
 import { assertUnmasked } from '../../plan/masked-settings.ts';
 import { createTemporaryWorkDirectory } from '../../worlds/local/work-directory.ts';
+import { getProcedure } from '../../runner/procedure.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 
 /** The options of `trySystem`: the flags of `dtest try` in camel case, and progress callbacks. */
 export interface TryOptions extends TryFlags, ProgressOptions<string> {
@@ -102,7 +103,7 @@ async function tryInWorld(
   const settings = resolveSettings(system, listTestSettings(system, flags));
   assertUnmasked(settings);
   const scenarios = await listScenarios(system);
-  const workloads = listSupportedWorkloads(system).map(({ name }) => name);
+  const workloads = listSupportedWorkloads(system);
   const tested = restrictWorlds(system, workloads, scenarios);
   assertWorldSupported(tested, guessWorld(options.world, tested));
   const nodes = options.nodes ?? getDefaultNodes(system);
@@ -115,7 +116,7 @@ async function tryInWorld(
     system: system.name,
     nodes,
     ...(roles === undefined ? {} : { roles }),
-    workloads,
+    workloads: workloads.map(({ name }) => name),
   };
   const open = checkOpenItems(system);
   if (open.length > 0) {
@@ -146,8 +147,8 @@ async function tryInWorld(
   };
   const work = () => tryWithProposals({ ...request, changes: [] });
   const tried = await (world.time === undefined ? work() : world.time.run(work));
-  const generated = await tryGeneratedRequests(request, tried, options.world !== 'auto');
-  const checks = [...tried.findings, ...generated];
+  const isWorldNamed = options.world !== 'auto';
+  const checks = [...tried.findings, ...(await tryProcedures({ ...request, isWorldNamed }, tried))];
   const findings = proposeEdits(system, checks, { shouldApply: options.apply });
   const finalRoles = tried.system.traits?.roles;
   return maskData({
@@ -172,17 +173,17 @@ function checkOpenItems({ file }: System): TryCheck[] {
   }));
 }
 
-/** If only generated requests can test a system, only their worlds are of use. */
+/** If only a workload without a client can test a system, only its worlds are of use. */
 function restrictWorlds(
   system: System,
-  workloads: readonly string[],
+  workloads: readonly Workload[],
   scenarios: readonly string[],
 ): System {
-  const hasOnlyApi = scenarios.length === 0 && hasNoClient(workloads, scenarios);
-  return hasOnlyApi ? resolveParts(apiWorkloadName, system).system : system;
+  const isRestricted = scenarios.length === 0 && hasNoClient(workloads, scenarios);
+  return isRestricted ? resolveParts(workloads[0]?.name, system).system : system;
 }
 
-function hasNoClient(workloads: readonly string[], scenarios: readonly string[]): boolean {
+function hasNoClient(workloads: readonly Workload[], scenarios: readonly string[]): boolean {
   const isTestable = workloads.length + scenarios.length > 0;
-  return isTestable && workloads.every((name) => name === apiWorkloadName);
+  return isTestable && workloads.every((each) => !getProcedure(each).needs.client);
 }

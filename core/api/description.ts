@@ -1,11 +1,9 @@
-// What the workload `api` knows about a service, whichever format described it.
+// What a system's `api` tells about a service, whichever format described it.
 import type { Node } from '../cluster/cluster.ts';
 import type { Json } from '../json.ts';
 import type { Clock } from '../time/clock.ts';
 
-export const apiWorkloadName = 'api';
-
-/** The two operations of its histories. Their values have the requests. */
+/** The operations by which a history records requests to an `api`. Their values have the requests. */
 export const apiOps = { read: 'api-read', write: 'api-write' } as const;
 
 /** The values that a part of a request may have. Shapes may form cycles. */

@@ -1,4 +1,4 @@
-import type { ApiScript } from '../../whole-api/script.ts';
+import type { ApiScript } from '../api/script.ts';
 import type { Exposure } from '../faults/fault-class.ts';
 import type { WorldName } from '../cluster/cluster.ts';
 import type { SimulatedEnvironment } from '../simulation/environment.ts';
@@ -126,7 +126,7 @@ export interface Plan {
    * workload generates them. They are saved separately, in `operations.jsonl`.
    */
   readonly operations?: readonly PlannedOperation[];
-  /** @internal The same for the workload `api`, together with its faults. */
+  /** @internal The requests and faults of a procedure that has no clients, if the plan fixes them. */
   readonly script?: ApiScript;
 }
 

@@ -2,7 +2,7 @@
 import { type CheckerOptions, checkers } from '../../checkers/index.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { workloads } from '../../workloads/index.ts';
+import { standardWorkloads } from '../../workloads/index.ts';
 
 /** A registered checker, as a workload uses it. */
 export interface WorkloadChecker {
@@ -14,7 +14,7 @@ export interface WorkloadChecker {
 /** Lists each checker of the workloads that have all of these operations, once. */
 export function listWorkloadCheckers(operations: ReadonlySet<string>): readonly WorkloadChecker[] {
   const found = new Map<string, WorkloadChecker>();
-  for (const workload of Object.values(workloads)) {
+  for (const workload of Object.values(standardWorkloads)) {
     // A workload without a specification has the checker of its own name.
     const { name = workload.name, model, options = {} } = workload.checkerSpec ?? {};
     const fits = operations.isSubsetOf(new Set(workload.operations));

@@ -17,7 +17,7 @@ import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { getErrorCode } from '../../systems/custom/outcomes.ts';
 import { createDatabase } from '../../systems/databases/index.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from './workloads.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { lookUp } from '../../core/collections/lookup.ts';
 

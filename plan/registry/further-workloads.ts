@@ -1,11 +1,11 @@
 // Decides which workloads test the operations that a system's first workload leaves unused.
-import { apiWorkloadName } from '../../core/api/description.ts';
 import type { OpName } from '../../core/history/event.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { getSourceOperation } from '../../systems/ordered-maps.ts';
 import { listSupportedWorkloads } from './parts.ts';
+import { getProcedure } from '../../runner/procedure.ts';
 
 /** Of the workloads for the same operations, these check the most. The others follow in the order of the registry. */
 const preferred = [
@@ -36,11 +36,13 @@ export function listFurtherWorkloads(system: System, first: string): readonly Fu
   const custom = system.extensions?.workloads?.map(({ name }) => name) ?? [];
   // In a system with workloads of its own, even `read` may mean anything.
   const names = custom.length > 0 ? custom : [...preferred, ...supported.map(({ name }) => name)];
-  return [...new Set([...names, apiWorkloadName])]
+  // A system supports a workload without a client only if its file has a field for that purpose.
+  const declared = supported.filter((each) => !getProcedure(each).needs.client);
+  return [...new Set([...names, ...declared.map(({ name }) => name)])]
     .flatMap((wanted) => supported.filter(({ name }) => name === wanted))
     .map((workload) => ({
       workload,
-      isCustom: custom.length > 0 || workload.name === apiWorkloadName,
+      isCustom: custom.length > 0 || declared.includes(workload),
       isAlternative: transactionWorkloads.includes(workload.name),
     }));
 }

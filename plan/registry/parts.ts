@@ -4,7 +4,7 @@ import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { nemeses } from '../../nemesis/index.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from './workloads.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/collections/lookup.ts';

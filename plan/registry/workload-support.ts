@@ -1,5 +1,3 @@
-import { apiWorkloadName } from '../../core/api/description.ts';
-import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { OpName } from '../../core/history/event.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
@@ -15,6 +13,7 @@ import { longFork } from '../../workloads/long-fork.ts';
 import { kvScan, kvTxn } from '../../workloads/ordered-maps.ts';
 import { txnListAppend, txnRwRegister } from '../../workloads/transactions.ts';
 import { writeSkew } from '../../workloads/write-skew.ts';
+import { getProcedure } from '../../runner/procedure.ts';
 
 /**
  * Whether a system supports all operations of a workload, directly or through operations that dtest
@@ -67,8 +66,10 @@ const derivedLockOperations: readonly string[] = lockOperations;
  * Wraps a system so that it supports the workload's operations that can be built from its own.
  * Locks are added only if needed, so that nothing else wraps a custom client.
  */
-export function adaptToWorkload({ name, operations }: Workload, system: System): System {
-  if (name === apiWorkloadName) return withApiOperations(system, operations);
+export function adaptToWorkload(workload: Workload, system: System): System {
+  const { planner } = getProcedure(workload);
+  if (planner !== undefined) return planner.adaptSystem(system);
+  const { name, operations } = workload;
   if (name === 'kafka' && system.traits?.mayHoldOldKeys === true) return withUnusedLogs(system);
   if (name === kvScan.name || name === kvTxn.name) return withOrderedMaps(system);
   if (transactional.includes(name))
@@ -81,25 +82,4 @@ export function adaptToWorkload({ name, operations }: Workload, system: System):
     (op) => derivedLockOperations.includes(op) && !system.driver.operations.includes(op),
   );
   return withDerivedOperations(isLacking ? withPlainLocks(system) : system, operations);
-}
-
-function withApiOperations(system: System, operations: readonly OpName[]): System {
-  const { driver, constraints } = system;
-  if (driver.api === undefined) return system;
-  const checkOwn = (world: WorldName): string | null => constraints?.checkWorld?.(world) ?? null;
-  const checkWorld = (world: WorldName): string | null => {
-    const need = 'the workload api needs nodes without a route out, and containers have one';
-    const isolated = (['sim', 'local'] as const).filter((each) => checkOwn(each) === null);
-    // The system's own advice would lead back to Docker.
-    if (isolated.length === 0)
-      return `${need}; add a \`command\` that starts the program on this machine, or remove \`api\``;
-    return world === 'kubernetes' || world === 'docker'
-      ? `${need}; use --world ${isolated.join(' or ')}`
-      : checkOwn(world);
-  };
-  return {
-    ...system,
-    driver: { ...driver, operations: [...driver.operations, ...operations] },
-    constraints: { ...constraints, checkWorld },
-  };
 }

@@ -1,4 +1,3 @@
-import { apiWorkloadName } from '../../core/api/description.ts';
 import type { LoadBalancer } from '../../core/system/load-balancer.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
 import { createKeyGuard } from '../clients/key-guard.ts';
@@ -10,7 +9,7 @@ import { OutageError } from '../clients/unused-keys.ts';
 import { createWorkers } from '../clients/workers.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { LogSamples } from '../standstill/log-onset.ts';
-import type { StartedCluster } from './start-cluster.ts';
+import type { ProcedureNeeds, StartedCluster } from './start-cluster.ts';
 import { getStandstillLimitMs } from '../standstill/service-tracker.ts';
 import { defaultVirtualWaitMs } from '../recovery-policy.ts';
 import { observeFailedSearch } from '../standstill/report.ts';
@@ -32,6 +31,7 @@ const minSearchTimeoutMs = 2000;
 /** Connects the clients to keys that are not in use. Disposing of `cleanup` disconnects them. */
 export async function connectClients(
   { test, cluster, meter, session, logs }: StartedCluster,
+  needs: ProcedureNeeds,
   cleanup: AsyncDisposableStack,
 ): Promise<Clients | Omit<FailedStart, 'baseline'>> {
   const { plan, system, clock } = test;
@@ -46,8 +46,7 @@ export async function connectClients(
   const earlyLogs = new LogSamples(cluster.nodes, clock);
   await earlyLogs.take();
 
-  // Its requests have no keys, and it opens its own connections.
-  if (plan.workload === apiWorkloadName) {
+  if (!needs.client) {
     const workers = createWorkers({
       ...clientOptions,
       concurrency,

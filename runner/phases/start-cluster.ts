@@ -1,4 +1,3 @@
-import { apiWorkloadName } from '../../core/api/description.ts';
 import { collectFaultNeeds, isStreamFault } from '../../core/faults/fault-needs.ts';
 import { assertFaultsSupported } from '../faults/check-faults.ts';
 import { createEarlyStop } from '../early-stop.ts';
@@ -14,16 +13,25 @@ export interface StartedCluster extends ClusterContext {
   readonly logs: Session['logs'];
 }
 
+/** What a procedure requires of its cluster. */
+export interface ProcedureNeeds {
+  /** Whether it sends its operations through the system's client, and so needs unused keys. */
+  readonly client: boolean;
+  /** Whether the nodes must have no route out. */
+  readonly isolation: boolean;
+}
+
 /** Starts the nodes. Disposing of `cleanup` saves their logs and stops them. */
 export async function startCluster(
   test: Test,
+  needs: ProcedureNeeds,
   listener: RunListener,
   cleanup: AsyncDisposableStack,
 ): Promise<StartedCluster> {
   const earlyStop = createEarlyStop(test, listener);
   const meter = cleanup.use(createProgressMeter(test, listener));
   meter.enter('starting');
-  const opening = openSession(test, listNeeds(test), {
+  const opening = openSession(test, listNeeds(test, needs), {
     ...listener,
     onProgress: (message) => meter.say(message),
     onControlLost: earlyStop.onControlLost,
@@ -35,7 +43,7 @@ export async function startCluster(
   return { test, cluster, listener, meter, earlyStop, session, logs };
 }
 
-function listNeeds({ plan, cluster, nemeses }: Test): SessionNeeds {
+function listNeeds({ plan, cluster, nemeses }: Test, { isolation }: ProcedureNeeds): SessionNeeds {
   // A world refuses to start if it cannot meet a need, which an optional fault must not cause.
   // A replay needs every fault of its record, including those that were optional in the first run.
   const needed = plan.faults.filter(
@@ -47,7 +55,7 @@ function listNeeds({ plan, cluster, nemeses }: Test): SessionNeeds {
   return {
     ...collectFaultNeeds(needed.map(({ kind }) => nemeses.get(kind))),
     ...(hasOptionalProxies && { statements: true }),
-    isIsolated: plan.workload === apiWorkloadName,
+    isIsolated: isolation,
     needsStreams: plan.faults.some(({ kind, variant }) =>
       isStreamFault(nemeses.get(kind), variant),
     ),

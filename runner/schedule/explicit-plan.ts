@@ -1,4 +1,3 @@
-import { apiWorkloadName } from '../../core/api/description.ts';
 import type { OpEvent } from '../../core/history/event.ts';
 import type { Plan, PlannedOperation } from '../../core/run/run.ts';
 import { findClientLeader } from '../faults/follow-leader.ts';
@@ -19,8 +18,6 @@ export interface Repetition {
  */
 export function createExplicitPlan(run: RecordedRun, moving: MovingFaults = 'aimed'): Repetition {
   const { plan, mainEndNs } = run;
-  // Its requests depend on the answers, so its script or its seed stands for them.
-  if (plan.workload === apiWorkloadName) return { plan, losses: [] };
   const { main, finalRestart } = readRunFaults(run, moving);
   const { faults, losses } = createSchedule(main);
   const sent = listSentOperations(run);

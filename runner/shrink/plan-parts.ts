@@ -1,4 +1,5 @@
 import type { Plan, PlannedOperation } from '../../core/run/run.ts';
+import { type ApiScript, getFault } from '../../core/api/script.ts';
 
 /** Returns a plan's explicit operations, if it has any. */
 export function getPlannedOperations({ operations = [] }: Plan): readonly PlannedOperation[] {
@@ -21,4 +22,10 @@ export function withFaults(plan: Plan, faults: Plan['faults']): Plan {
   const kinds = new Set(faults.map(({ kind }) => kind));
   const nemesis = plan.nemesis.filter((name) => kinds.has(name.split(':')[0] ?? name));
   return { ...plan, faults, nemesis };
+}
+
+/** Returns a plan that performs these steps, and generates none. */
+export function withScript(plan: Plan, script: ApiScript): Plan {
+  const faults = script.steps.flatMap((step) => getFault(step) ?? []);
+  return { ...withFaults(plan, faults), script };
 }

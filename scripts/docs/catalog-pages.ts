@@ -5,7 +5,7 @@ import { formats } from '../../histories/formats/index.ts';
 import { conventionalNames } from '../../histories/mapping/conventions.ts';
 import type { Role } from '../../histories/mapping/mapping.ts';
 import { systems } from '../../systems/index.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from '../../plan/registry/workloads.ts';
 import { code, codes, formatList, formatTerms, joinPage, toSentence } from './markdown.ts';
 import { readMemberComments } from './member-comments.ts';
 

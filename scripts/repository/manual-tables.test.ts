@@ -2,7 +2,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defects, listEntries, matrix, shapes } from '../../examples/matrix/cells.ts';
-import { workloads } from '../../workloads/index.ts';
+import { workloads } from '../../plan/registry/workloads.ts';
 import { code, codes, formatTable } from '../docs/markdown.ts';
 import { expectGenerated } from '../docs/testing/expect-generated.ts';
 

@@ -74,11 +74,6 @@ interface Exception {
 
 const exceptions: readonly Exception[] = [
   {
-    files: ['workloads/index.ts'],
-    imports: ['whole-api/workload.ts'],
-    reason: 'Its requests come from a description and from earlier answers, not from a generator.',
-  },
-  {
     files: ['nemesis/ambush.ts', 'nemesis/event-ambush.ts', 'nemesis/simulated-machines.ts'],
     imports: ['core/faults/ambush.ts', 'core/cluster/cluster.ts'],
     reason: "They act on the simulator's internals: protocol states, power supplies and disks.",

@@ -36,8 +36,8 @@ const mayImport: Record<string, readonly string[]> = {
   docker: ['core', 'worlds'],
   workloads: ['core', 'checkers'],
   runner: ['core', 'checkers', 'diagnosis', 'workloads'],
-  'whole-api': [...belowPlan, 'plan'],
-  plan: belowPlan,
+  'whole-api': ['core', 'checkers', 'reports', 'runner', 'workloads', 'worlds'],
+  plan: [...belowPlan, 'whole-api'],
   commands: [...belowPlan, 'plan'],
   cli: [...belowPlan, 'plan', 'commands', 'index.ts'],
   scripts: [...belowPlan, 'plan', 'commands', 'cli', 'index.ts'],
@@ -80,7 +80,7 @@ describe.each(directories)('%s/', (directory) => {
   const paths = sources(join(root, directory));
 
   it('imports only what the table allows', () => {
-    const allowed = new Set([directory, 'whole-api', ...(mayImport[directory] ?? [])]);
+    const allowed = new Set([directory, ...(mayImport[directory] ?? [])]);
     const wrong = paths.filter(isProduct).flatMap((path) =>
       importsOf(path)
         .filter((target) => !allowed.has(target.split('/')[0] ?? ''))
@@ -125,6 +125,7 @@ const layers = {
     'attempts',
     'bugs',
   ],
+  'whole-api': ['observations', 'requests', 'perform', 'judge', '.'],
   histories: ['.', 'mapping', 'events', 'formats', 'check', 'review'],
 };
 
@@ -149,6 +150,14 @@ describe.each(Object.entries(layers))('within %s/', (directory, order) => {
     );
     expect(wrong).toEqual([]);
   });
+});
+
+it('only the registry imports the workload api', () => {
+  const importers = directories
+    .filter((directory) => directory !== 'whole-api')
+    .flatMap((directory) => sources(join(root, directory)).filter(isProduct))
+    .filter((path) => importsOf(path).some((target) => target.startsWith('whole-api/')));
+  expect(importers.map((path) => relative(root, path))).toEqual(['plan/registry/workloads.ts']);
 });
 
 it('the simulated kernel imports no guest, and no guest imports another', () => {

@@ -1,14 +1,8 @@
 // Examines the reads whose answers differed across a fault or on a replica. Such a difference is a
 // violation if it recurs on new processes, needs a write, and is absent if a pause replaces the fault.
-import { isWithin } from '../answers.ts';
-import {
-  type CompareStep,
-  type Difference,
-  type ObservedDifference,
-  type Step,
-  type Transcript,
-  listWrites,
-} from '../script.ts';
+import { isWithin } from '../observations/answers.ts';
+import { type CompareStep, type Step, listWrites } from '../../core/api/script.ts';
+import type { Difference, ObservedDifference, Transcript } from '../observations/transcript.ts';
 import type { Controls } from './controls.ts';
 import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './finding.ts';
 import {

@@ -1,7 +1,8 @@
 // What a run of the workload `api` has exercised.
-import { learnNoise, listDifferences } from '../answers.ts';
+import { learnNoise, listDifferences } from '../observations/answers.ts';
 import { type ApiDescription, isAccepted } from '../../core/api/description.ts';
-import { type ScriptedRequest, type Transcript, listReferences, listWrites } from '../script.ts';
+import { type ScriptedRequest, listWrites } from '../../core/api/script.ts';
+import { type Transcript, listReferences } from '../observations/transcript.ts';
 import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
 import type { TwinExamination } from './twin.ts';
 

@@ -1,14 +1,11 @@
 // Decides a run of the workload `api`. The run itself only suspects: whatever looks wrong is repeated on new
 // processes, told from noise, and shrunk.
-import { apiWorkloadName } from '../../core/api/description.ts';
-import type { Transcript } from '../script.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { Plan, Results } from '../../core/run/run.ts';
+import type { Results } from '../../core/run/run.ts';
 import type { RecordEntry } from '../../core/verdict/obligations.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { count, plural } from '../../reports/format.ts';
 import type { Execution } from '../../runner/execution.ts';
-import type { Parts } from '../../plan/registry/parts.ts';
 import { examineReads } from './changed-reads.ts';
 import { Controls } from './controls.ts';
 import {
@@ -21,30 +18,35 @@ import {
 import { type Finding, declareIntended, nameRule } from './finding.ts';
 import { examineCrash } from './torn-request.ts';
 import { examineTwin, hasLaterRequest } from './twin.ts';
+import type { JudgeContext, Judgment } from '../../runner/procedure.ts';
+import { type ApiExecution, type Transcript, hasTranscript } from '../observations/transcript.ts';
 
-export interface ApiExamination {
+interface ApiExamination {
   readonly verdict: Verdict;
   readonly record: readonly RecordEntry[];
 }
 
-const checker = apiWorkloadName;
+const checker = 'api';
 
 /** A simulated failure is run again to confirm and to save it, which need not repeat its controls. */
 const latestFailures = new Map<string, ApiExamination>();
 const maxKeptFailures = 8;
 
-/** Resolves with undefined unless the execution has performed steps of the workload `api`. */
-export async function examineApi(
-  plan: Plan,
-  { api, cutShort, facts: { checksum } }: Execution,
-  { parts, signal }: { readonly parts: Parts; readonly signal?: AbortSignal | undefined },
-): Promise<ApiExamination | undefined> {
-  if (api === undefined) return undefined;
+export async function judge(execution: Execution, context: JudgeContext): Promise<Judgment> {
+  if (!hasTranscript(execution)) return { checker: context.checker, record: [] };
+  const { verdict, record } = await examineExecution(execution, context);
+  return { checker: { ...context.checker, check: () => verdict }, record };
+}
+
+async function examineExecution(
+  { transcript, description, cutShort, facts: { checksum } }: ApiExecution,
+  context: JudgeContext,
+): Promise<ApiExamination> {
+  const { plan, signal } = context;
   const key = JSON.stringify([plan, checksum]);
   const known = latestFailures.get(key);
   if (known !== undefined) return known;
-  const { transcript, description } = api;
-  const controls = new Controls(plan, parts, transcript, signal);
+  const controls = new Controls(context, transcript);
   const isGenerated = description !== undefined;
   const { verdict, record } =
     cutShort === null

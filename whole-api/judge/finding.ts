@@ -1,17 +1,19 @@
 // The words of a confirmed difference.
 import { type ApiAnswer, isAccepted } from '../../core/api/description.ts';
 import {
-  type Difference,
   type ScriptedFault,
   type ScriptedRequest,
   type Step,
+  getFault,
+  listWrites,
+} from '../../core/api/script.ts';
+import {
+  type Difference,
   type Transcript,
   followReference,
-  getFault,
   listReferences,
-  listWrites,
   statusField,
-} from '../script.ts';
+} from '../observations/transcript.ts';
 import type { Json } from '../../core/json.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
 import { shorten } from '../../core/visible-text.ts';

@@ -4,10 +4,9 @@ import {
   type PauseStep,
   type ScriptedRequest,
   type Step,
-  type Transcript,
-  listReferences,
   listWrites,
-} from '../script.ts';
+} from '../../core/api/script.ts';
+import { type Transcript, listReferences } from '../observations/transcript.ts';
 import { ddmin } from '../../runner/shrink/ddmin.ts';
 
 /** The steps before one of them. */

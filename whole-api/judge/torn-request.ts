@@ -3,10 +3,11 @@
 //
 // The three runs have one seed, so they are the same up to the request, with all identifiers and times. They
 // all restart, so whatever a restart alone changes does not count here.
-import { type Masks, learnNoise, listDifferences } from '../answers.ts';
+import { type Masks, learnNoise, listDifferences } from '../observations/answers.ts';
 import type { Noise } from '../../checkers/noise.ts';
 import { isUnavailable } from '../../core/api/description.ts';
-import type { CrashStep, Difference, ScriptedRequest, Step, Transcript } from '../script.ts';
+import type { CrashStep, ScriptedRequest, Step } from '../../core/api/script.ts';
+import type { Difference, Transcript } from '../observations/transcript.ts';
 import type { ControlOptions, Controls } from './controls.ts';
 import { type Finding, Narrator, declareIntended } from './finding.ts';
 import { keepEssential, listStepsBefore, shrinkSteps } from './steps.ts';

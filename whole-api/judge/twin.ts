@@ -3,16 +3,11 @@
 //
 // Twins have other seeds and other pauses, and one is restarted while it is empty. What differs between them
 // is generated, or depends on time or on a position in a log.
-import { type Masks, learnNoise, listDifferences } from '../answers.ts';
+import { type Masks, learnNoise, listDifferences } from '../observations/answers.ts';
 import { parseTime } from '../../checkers/noise.ts';
 import { type ApiAnswer, isUnavailable } from '../../core/api/description.ts';
-import {
-  type Difference,
-  type ScriptedRequest,
-  type Step,
-  type Transcript,
-  listWrites,
-} from '../script.ts';
+import { type ScriptedRequest, type Step, listWrites } from '../../core/api/script.ts';
+import type { Difference, Transcript } from '../observations/transcript.ts';
 import type { Controls } from './controls.ts';
 import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './finding.ts';
 import { keepEssential, listStepsBefore, shrinkSteps, toPause } from './steps.ts';

@@ -1,14 +1,15 @@
 // The phases of the workload `api`. Its steps heal each fault and read everything back, so they replace both
 // the main phase and the recovery check.
 import type { ApiDescription } from '../../core/api/description.ts';
-import { type Execution, collectExecution } from '../../runner/execution.ts';
+import { collectExecution } from '../../runner/execution.ts';
 import { finishPhase, inapplicable, unfinished } from '../../runner/phases/outcomes.ts';
 import { type Recording, finishRecording } from '../../runner/phases/recording.ts';
 import { Rounds } from './rounds.ts';
 import { Sequence } from './sequence.ts';
 import { ClusterFailure } from './step-faults.ts';
+import type { ApiExecution } from '../observations/transcript.ts';
 
-export async function runApiPhases(run: Recording): Promise<Execution> {
+export async function perform(run: Recording): Promise<ApiExecution> {
   const { test, cluster, recorder, observer, meter, earlyStop } = run;
   const { api: driver } = test.system.driver;
   if (driver === undefined) throw new Error(`expected ${test.system.name} to have an \`api\``);
@@ -47,6 +48,7 @@ export async function runApiPhases(run: Recording): Promise<Execution> {
   const finalChecks = { outcome: inapplicable };
   return {
     ...collectExecution(run, { main, aftermath, catchUp: inapplicable, measurements, finalChecks }),
-    api: { transcript: sequence.getTranscript(problem), description },
+    transcript: sequence.getTranscript(problem),
+    description,
   };
 }

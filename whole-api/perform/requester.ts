@@ -6,13 +6,13 @@ import {
   apiOps,
   isAccepted,
 } from '../../core/api/description.ts';
+import type { ScriptedRequest } from '../../core/api/script.ts';
 import {
   type Exchange,
-  type ScriptedRequest,
   followReference,
   isReference,
   listReferences,
-} from '../script.ts';
+} from '../observations/transcript.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { Outcome } from '../../core/history/event.ts';
 import { type Json, isObject } from '../../core/json.ts';

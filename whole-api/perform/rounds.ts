@@ -1,7 +1,8 @@
 // Generates the steps of a run. Each planned fault is a round: some writes, reads of what they may have
 // changed, the fault, and the same reads again.
 import type { ApiOperation, ApiRequest } from '../../core/api/description.ts';
-import { type ScriptedFault, type ScriptedRequest, isCrash, roundMs } from '../script.ts';
+import type { ScriptedFault, ScriptedRequest } from '../../core/api/script.ts';
+import { isCrash, roundMs } from '../observations/transcript.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Rng, rngOf } from '../../core/math/rng.ts';
 import { RequestSource, type Send } from '../requests/requests.ts';

@@ -1,5 +1,5 @@
 // Performs the steps of the workload `api`, whether they are being generated or repeated.
-import { type Masks, isMasked, learnNoise, listDifferences } from '../answers.ts';
+import { type Masks, isMasked, learnNoise, listDifferences } from '../observations/answers.ts';
 import {
   type ApiAnswer,
   type ApiDriver,
@@ -9,17 +9,15 @@ import {
 import type {
   CompareStep,
   CrashStep,
-  Difference,
-  ObservedDifference,
   ProcessState,
   ScriptedFault,
   ScriptedRequest,
   Step,
   Survey,
   SurveyStep,
-  Transcript,
-} from '../script.ts';
-import { statusField } from '../script.ts';
+} from '../../core/api/script.ts';
+import type { Difference, ObservedDifference, Transcript } from '../observations/transcript.ts';
+import { statusField } from '../observations/transcript.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { listClientNodes } from '../../core/system/roles.ts';

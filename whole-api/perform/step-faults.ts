@@ -1,5 +1,5 @@
 // Injects the fault of one step while no request is in flight, or within one.
-import type { CrashStep, ScriptedFault } from '../script.ts';
+import type { CrashStep, ScriptedFault } from '../../core/api/script.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import { describeFault } from '../../core/faults/fault-spans.ts';
 import { type FaultEvent, isFaultEvent } from '../../core/history/event.ts';

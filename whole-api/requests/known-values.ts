@@ -1,7 +1,7 @@
 // The values that earlier writes have returned or stored, which later requests can name.
 import { isOutwardField, looksOutward, splitWords } from '../../core/api/addresses.ts';
 import type { ApiAnswer, ApiOperation } from '../../core/api/description.ts';
-import type { Reference } from '../script.ts';
+import type { Reference } from '../../core/api/script.ts';
 import type { Json } from '../../core/json.ts';
 
 /** One field of one operation, with the values that it has had. */

@@ -3,7 +3,7 @@ import type { Op, OpEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
-import { workloads } from '../index.ts';
+import { standardWorkloads as workloads } from '../index.ts';
 
 /** An operation on a node, with what it returned. */
 type Done = readonly [node: string, op: string, asked: Json, answered: Json, key?: string];

@@ -10,7 +10,7 @@ import { reasonOf } from '../../../core/history/reason.ts';
 import type { Validity } from '../../../core/verdict/verdict.ts';
 import { historyFile } from '../../../results/run-directory.ts';
 import type { Progress } from '../../../runner/test.ts';
-import { workloads } from '../../../workloads/index.ts';
+import { workloads } from '../../../plan/registry/workloads.ts';
 import { type Entry, readEntry } from './entry.ts';
 import { readTest } from '../../../commands/shared/readers/read-test.ts';
 

@@ -1,4 +1,3 @@
-import { examineApi } from '../../../whole-api/judge/examine.ts';
 import type { NodeLog } from '../../../checkers/log-patterns.ts';
 import type { Plan, Results } from '../../../core/run/run.ts';
 import type { CheckContext, Checker } from '../../../core/verdict/checker.ts';
@@ -8,6 +7,8 @@ import { evaluateRun } from '../../../runner/verdict/evaluate.ts';
 import { listUnsupported } from '../../../plan/unsupported.ts';
 import { type Parts, getNemeses } from '../../../plan/registry/parts.ts';
 import { addCauses } from './add-causes.ts';
+import { getProcedure } from '../../../runner/procedure.ts';
+import { executeUnsaved } from './execute-unsaved.ts';
 
 interface EvaluationContext extends Pick<CheckContext, 'signal' | 'threads'> {
   readonly parts: Parts;
@@ -27,14 +28,21 @@ export async function evaluateExecution(
   { parts, checker, readLogs, areLogsSaved, ...context }: EvaluationContext,
 ): Promise<Results> {
   const { workload, system } = parts;
-  const examined = await examineApi(plan, execution, { parts, signal: context.signal });
-  const decided = examined === undefined ? checker : { ...checker, check: () => examined.verdict };
-  const results = await evaluateRun(plan, execution, decided, {
+  const { signal } = context;
+  const repeat = (control: Plan): Promise<Execution> => executeUnsaved(control, parts, signal);
+  const judged = await getProcedure(workload).judge(execution, {
+    plan,
+    system,
+    checker,
+    repeat,
+    signal,
+  });
+  const results = await evaluateRun(plan, execution, judged.checker, {
     ...context,
     system,
     workload,
     logs: readLogs(),
-    unsupported: [...(examined?.record ?? []), ...listUnsupported(plan, parts, execution.facts)],
+    unsupported: [...judged.record, ...listUnsupported(plan, parts, execution.facts)],
     nemeses: new Map(Object.entries(getNemeses(system))),
     hasNoLeader: system.traits?.hasNoLeader,
   });

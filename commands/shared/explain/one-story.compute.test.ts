@@ -4,7 +4,7 @@ import { tries } from '../../../core/testing/tries.ts';
 import { findCounterexample } from '../../../diagnosis/evidence/witness.ts';
 import { findEvidenceRegions } from '../../../reports/operations/evidence-regions.ts';
 import { bundledSystems } from '../../../systems/index.ts';
-import { workloads } from '../../../workloads/index.ts';
+import { workloads } from '../../../plan/registry/workloads.ts';
 import { type BugSearch, listSearches, createSearchPlanner } from '../../../scripts/bugs/search.ts';
 import { simulate } from '../evaluate/simulate.ts';
 import {

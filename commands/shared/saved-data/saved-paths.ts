@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { Plan } from '../../../core/run/run.ts';
 import type { Workload } from '../../../core/workload/workload.ts';
-import { workloads } from '../../../workloads/index.ts';
+import { workloads } from '../../../plan/registry/workloads.ts';
 import { UsageError } from '../../../core/failure.ts';
 import { findSystem } from '../../../plan/registry/find-system.ts';
 import { findPlannedWorkload, getWorkload } from '../../../plan/registry/parts.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Json } from '../core/json.ts';
+import type { Json } from '../../core/json.ts';
 import { type Masks, learnNoise, listDifferences } from './answers.ts';
 
 const accept = (body: Json) => ({ status: 200, body });

@@ -2,12 +2,13 @@
 //
 // The order of a list is never compared, because many services list the members of a hash table. Null, an
 // empty list, an empty object and a missing field are all the same.
-import { subtract } from '../core/collections/arrays.ts';
-import { type ApiAnswer, isAccepted } from '../core/api/description.ts';
-import { type Difference, type ProcessState, statusField } from './script.ts';
-import { type Json, type JsonObject, isObject } from '../core/json.ts';
-import { listGeneratedParts } from '../core/secrets/generated.ts';
-import { Noise, type Sample } from '../checkers/noise.ts';
+import { subtract } from '../../core/collections/arrays.ts';
+import { type ApiAnswer, isAccepted } from '../../core/api/description.ts';
+import type { ProcessState } from '../../core/api/script.ts';
+import { type Difference, statusField } from './transcript.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
+import { listGeneratedParts } from '../../core/secrets/generated.ts';
+import { Noise, type Sample } from '../../checkers/noise.ts';
 
 /** The answers that one request got, which should all be alike. */
 export interface Repetition {
