@@ -4,7 +4,7 @@ import type { CampaignSummary, OutcomeCounts } from '../../core/run/campaign-sum
 import type { Plan } from '../../core/run/run.ts';
 import type { CampaignProgressFile, WorkerStats } from '../../results/campaign-progress.ts';
 import { startProgressFile } from '../../results/progress-file.ts';
-import type { PoolSize } from '../shared/threads/paying-threads.ts';
+import type { PoolSize } from '../shared/executor/paying-threads.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { examineBugs } from './bugs/examine-bugs.ts';
 import { listRegressionTests } from './bugs/regressions.ts';

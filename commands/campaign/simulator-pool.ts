@@ -1,11 +1,11 @@
 import { Worker } from 'node:worker_threads';
-import type { PoolSize } from '../shared/threads/paying-threads.ts';
+import type { PoolSize } from '../shared/executor/paying-threads.ts';
 import {
   type ThreadEnding,
   type ThreadReply,
   createThreadPool,
   getRunBudgetMs,
-} from '../shared/threads/thread-pool.ts';
+} from '../shared/executor/thread-executor.ts';
 import { forEachConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { Plan } from '../../core/run/run.ts';

@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import { entryUrl } from '../../../core/entry-point.ts';
 import type { Plan } from '../../../core/run/run.ts';
 import type { RunCut, ShortenedRun } from '../../../diagnosis/experiment/shortened-runs.ts';
-import { type ThreadEnding, createThreadPool, getRunBudgetMs } from '../threads/thread-pool.ts';
+import { type ThreadEnding, createThreadPool, getRunBudgetMs } from '../executor/thread-executor.ts';
 import { type AttemptPool, type AttemptResult, createAbortedResult } from './pool.ts';
 import type { AttemptResponse, AttemptTask } from './thread.ts';
 
