@@ -5,7 +5,7 @@ import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { type SeedCoverage, selectParents } from './breeding.ts';
 import { parseCombinationFlags } from './campaign-plan.ts';
 import { type Planner, createPlanner } from './combinations.ts';
-import { type RunPool, createSimulatorPool } from './simulator-pool.ts';
+import { type RunPool, createSimulatorPool } from './pool.ts';
 
 export interface ExplorationOptions extends Pick<ProgressOptions, 'signal' | 'onNote'> {
   readonly seeds: readonly number[];

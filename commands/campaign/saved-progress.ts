@@ -7,7 +7,7 @@ import type { Digest } from './digest.ts';
 import { type FailureGroups, createFailureGroups } from './failure-groups.ts';
 import { type RunOrder, type RunId, createRunOrder } from './run-order.ts';
 import type { ResultLine } from './result-line.ts';
-import type { RunPool } from './simulator-pool.ts';
+import type { RunPool } from './pool.ts';
 import type { SavedCampaign } from './campaign-directory.ts';
 import type { SeedRange } from './seeds.ts';
 import { Tally } from './tally.ts';

@@ -10,7 +10,7 @@ import type { Planner } from './combinations.ts';
 import type { Digest } from './digest.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
-import type { RunPool } from './simulator-pool.ts';
+import type { RunPool } from './pool.ts';
 import type { Tally } from './tally.ts';
 import type { Confirmation, SaveOptions, SaveResult } from './thread.ts';
 import type { Journal } from '../../results/journal.ts';

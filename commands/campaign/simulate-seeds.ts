@@ -11,7 +11,6 @@ import { listRegressionTests } from './bugs/regressions.ts';
 import { saveRates } from './bugs/save-rates.ts';
 import { testFixedBugs } from './bugs/test-fixed-bugs.ts';
 import { openCampaignJournal, resultsFile } from './campaign-directory.ts';
-import { createClusterPool } from './cluster-pool.ts';
 import type { QueuedRuns } from './queue/queued-runs.ts';
 import type { RunId } from './run-order.ts';
 import { type CompletedRuns, assertReproducible } from './saved-progress.ts';
@@ -26,7 +25,12 @@ import type { ResultLine } from './result-line.ts';
 import { type FailureSaver, maxWaitMs, openFailureSaver } from './saver.ts';
 import { iterateSeeds } from './seeds.ts';
 import { includesRun } from './seed-shares.ts';
-import { type RunPool, type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
+import {
+  type RunPool,
+  type SimulationJob,
+  createClusterPool,
+  createSimulatorPool,
+} from './pool.ts';
 import { summarizeCampaign } from './summarize.ts';
 import { worldTraits, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { ConfirmationQueue } from './confirmation.ts';
@@ -79,7 +83,7 @@ export async function simulateSeeds(
   await using pool = watchTasks(
     isSimulated
       ? createSimulatorPool(choosePoolSize(request), progress.signal)
-      : createClusterPool({ atOnce: limits.workers, store, campaign: path }),
+      : createClusterPool({ workers: limits.workers, store, campaign: path }),
     (tasks) => progress.onTasks?.(tasks),
   );
   // Only simulated runs are deterministic.

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Digest } from './digest.ts';
-import { type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
+import { type SimulationJob, createSimulatorPool } from './pool.ts';
 import { smallPlan } from './testing/small-plan.ts';
 
 async function digests(

@@ -1,7 +1,7 @@
 // One seed of a program can take minutes, and so can the repetition of its failure. A campaign therefore
 // reports what its workers are doing, and not only what they have finished.
 import type { Plan } from '../../core/run/run.ts';
-import type { RunPool, SimulateAllOptions, SimulationJob } from './simulator-pool.ts';
+import type { RunPool, SimulateAllOptions, SimulationJob } from './pool.ts';
 
 /** Something that a campaign is doing with a seed. */
 export interface CampaignTask extends Pick<Plan, 'workload' | 'system' | 'seed'> {

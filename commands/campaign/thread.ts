@@ -1,8 +1,6 @@
-import { parentPort } from 'node:worker_threads';
 import type { Json } from '../../core/json.ts';
 import type { Plan, Run } from '../../core/run/run.ts';
 import { classifyFailure } from '../../diagnosis/failure-kind.ts';
-import { messageOf } from '../../core/failure.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { type Digest, createDigest } from './digest.ts';
 import type { FirstRun } from '../shared/runs/second-run.ts';
@@ -12,23 +10,7 @@ import { createActLog, simulateShortened } from '../shared/experiment/shortened-
 import { maskPlan } from '../../plan/masked-settings.ts';
 import type { RunCut, ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { Execution } from '../../runner/execution.ts';
-import { type Builds, adoptBuilds } from '../../worlds/simulator/go/build.ts';
-
-/** A task for a worker thread, which handles one at a time. */
-export type Task =
-  | { readonly kind: 'simulate'; readonly plan: Plan }
-  /** Equivalent to `dtest run` with this plan: saves all files to the results directory. */
-  | ({ readonly kind: 'save'; readonly plan: Plan } & SaveOptions)
-  /** Repeats a failure. With `save`, the repetition is also the run that is saved. */
-  | {
-      readonly kind: 'confirm';
-      readonly plan: Plan;
-      readonly digest: Digest;
-      readonly save: SaveOptions | undefined;
-    }
-  /** Runs a seed whose faults stop acting early. */
-  | { readonly kind: 'shorten'; readonly plan: Plan; readonly cut: RunCut }
-  | ({ readonly kind: 'annotate'; readonly plan: Plan } & Annotation);
+import { serveTasks } from '../shared/executor/serve-tasks.ts';
 
 /** What to add to the run that is saved at `path`, before its reports are written. */
 export interface Annotation {
@@ -65,62 +47,52 @@ export interface SaveResult {
   readonly secondRun?: Digest;
   /** Present if the run is a draft. It spares its experiments their first run. */
   readonly whole?: ShortenedRun;
+  /** Whether the seed has not repeated its first run. Default: false. */
+  readonly hasDiffered?: boolean;
 }
 
-export type TaskResponse =
-  | { readonly kind: 'simulated'; readonly digest: Digest }
-  | ({ readonly kind: 'saved'; readonly hasDiffered?: boolean } & SaveResult)
-  | ({ readonly kind: 'confirmed' } & Confirmation)
-  | { readonly kind: 'shortened'; readonly run: ShortenedRun | undefined }
-  | { readonly kind: 'annotated'; readonly problems: readonly string[] }
-  | { readonly kind: 'unsaved'; readonly message: string };
+const tasks = {
+  run: simulateToDigest,
+  save: saveRun,
+  confirm: confirmFailure,
+  shorten,
+  annotate: annotateRun,
+};
+export type CampaignTasks = typeof tasks;
+serveTasks(tasks);
 
-parentPort?.on('message', (task: Task & { readonly builds: Builds }) => {
-  adoptBuilds(task.builds);
-  void handleTask(task).then((response) => parentPort?.postMessage(response));
-});
-
-async function handleTask(task: Task): Promise<TaskResponse> {
-  if (task.kind === 'save') return saveRun(task.plan, task);
-  if (task.kind === 'confirm') return { kind: 'confirmed', ...(await confirmFailure(task)) };
-  if (task.kind === 'annotate') return annotateRun(task.plan, task);
-  if (task.kind === 'shorten') {
-    const shortened = await simulateShortened(task.plan, task.cut).catch(() => undefined);
-    return { kind: 'shortened', run: shortened?.run };
-  }
-  return { kind: 'simulated', digest: await simulateToDigest(task.plan) };
+/** Runs a seed whose faults stop acting early. */
+async function shorten(plan: Plan, cut: RunCut): Promise<ShortenedRun> {
+  return (await simulateShortened(plan, cut)).run;
 }
 
-async function annotateRun(plan: Plan, annotation: Annotation): Promise<TaskResponse> {
+/** Resolves with what could not be written. */
+async function annotateRun(plan: Plan, annotation: Annotation): Promise<readonly string[]> {
   const { openRun } = await import('../shared/runs/open-run.ts');
   const { saveExperiments } = await import('../shared/experiment/save-experiment.ts');
-  try {
-    const parts = await loadParts(plan);
-    const opened = await openRun('', annotation.path);
-    // The campaign's plan is trusted, and the saved one only names its system.
-    const saved = { ...opened, test: { ...opened.test, plan: maskPlan(plan, parts.system) } };
-    const seed = annotation.readsStacks ? { plan, parts } : undefined;
-    const problems = await saveExperiments(saved, annotation.experiments, seed);
-    return { kind: 'annotated', problems };
-  } catch (error) {
-    return { kind: 'unsaved', message: messageOf(error) };
-  }
+  const parts = await loadParts(plan);
+  const opened = await openRun('', annotation.path);
+  // The campaign's plan is trusted, and the saved one only names its system.
+  const saved = { ...opened, test: { ...opened.test, plan: maskPlan(plan, parts.system) } };
+  const seed = annotation.readsStacks ? { plan, parts } : undefined;
+  return saveExperiments(saved, annotation.experiments, seed);
 }
 
-async function confirmFailure({
-  plan,
-  digest,
-  save,
-}: Task & { readonly kind: 'confirm' }): Promise<Confirmation> {
-  const response = save && (await saveRun(plan, { ...save, firstRun: digest.firstRun }));
-  const saved = response?.kind === 'saved' ? response : undefined;
+/** Repeats a failure. With `save`, the repetition is also the run that is saved. */
+async function confirmFailure(
+  plan: Plan,
+  { digest, save }: { readonly digest: Digest; readonly save: SaveOptions | undefined },
+): Promise<Confirmation> {
+  // A save that has failed, for example on a full disk, says nothing about the seed.
+  const saved =
+    save && (await saveRun(plan, { ...save, firstRun: digest.firstRun }).catch(() => undefined));
   if (saved?.hasDiffered === true) return { digest: await retractFailure(plan, digest) };
   if (saved !== undefined && saved.failure === digest.kind) return { digest, saved };
-  // A save that has failed, for example on a full disk, says nothing about the seed.
   return { digest: await repeatFailure(plan, digest), saved };
 }
 
-async function saveRun(plan: Plan, options: SaveOptions): Promise<TaskResponse> {
+/** Equivalent to `dtest run` with this plan: saves all files to the results directory. */
+async function saveRun(plan: Plan, options: SaveOptions): Promise<SaveResult> {
   const { store, facts, firstRun, isDraft = false } = options;
   // Loaded lazily: the report renderers take a second to load, and most threads never save a run.
   const { RunAborted, executeRun, recordRun } = await import('../shared/runs/saved-run.ts');
@@ -142,7 +114,6 @@ async function saveRun(plan: Plan, options: SaveOptions): Promise<TaskResponse> 
     const { run, directory, problems } = await (isDraft ? recordRun : executeRun)(request, {});
     const { results } = run;
     return {
-      kind: 'saved',
       path: directory.path,
       failure: classifyFailure(results.verdict)?.signature ?? null,
       problems,
@@ -150,8 +121,8 @@ async function saveRun(plan: Plan, options: SaveOptions): Promise<TaskResponse> 
       ...(isDraft && execution && { whole: acts.describe(plan, { execution, results }) }),
     };
   } catch (error) {
-    if (!(error instanceof RunAborted)) return { kind: 'unsaved', message: messageOf(error) };
-    const aborted = { kind: 'saved', path: error.path, failure: null, problems: [] } as const;
+    if (!(error instanceof RunAborted)) throw error;
+    const aborted = { path: error.path, failure: null, problems: [] };
     if (!(error.cause instanceof UnrepeatedFailure)) return aborted;
     return { ...aborted, hasDiffered: true, secondRun: summarize(error.cause.getRun()) };
   }

@@ -15,7 +15,7 @@ import { nameNodesInData } from '../../../reports/node-names.ts';
 import type { BugExperiment } from '../../shared/experiment/save-experiment.ts';
 import type { Planner } from '../combinations.ts';
 import type { FailureSaver } from '../saver.ts';
-import type { ExperimentPool } from '../simulator-pool.ts';
+import type { ExperimentPool } from '../pool.ts';
 import type { BugGroup, BugTally } from './bug-tally.ts';
 import { readResults } from '../../shared/readers/read-results.ts';
 import { readTest } from '../../shared/readers/read-test.ts';

@@ -17,7 +17,7 @@ import {
 import { isKnown } from '../../../diagnosis/bugs/matching.ts';
 import { findCommonestReason } from '../../../diagnosis/failure-kind.ts';
 import { type Digest, listDigestBugsAndDoubts } from '../digest.ts';
-import type { RunPool } from '../simulator-pool.ts';
+import type { RunPool } from '../pool.ts';
 import type { Confirmation } from '../thread.ts';
 import { listDoubtKinds } from './known-runs.ts';
 import type { RegressionLine, RegressionTest } from './regressions.ts';

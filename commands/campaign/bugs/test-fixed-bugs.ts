@@ -6,7 +6,7 @@ import { openCampaignJournal, regressionsFile } from '../campaign-directory.ts';
 import type { CampaignStop } from '../campaign-stop.ts';
 import type { CampaignRequest } from '../request.ts';
 import { addRegression } from '../saved-progress.ts';
-import type { RunPool } from '../simulator-pool.ts';
+import type { RunPool } from '../pool.ts';
 import { type RegressionLine, listRegressionTests } from './regressions.ts';
 import { runRegressionTest } from './run-regression.ts';
 

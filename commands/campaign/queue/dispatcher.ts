@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Plan } from '../../../core/run/run.ts';
 import type { Combination } from '../combinations.ts';
 import type { RunId } from '../run-order.ts';
-import type { SimulateAllOptions, SimulationJob } from '../simulator-pool.ts';
+import type { SimulateAllOptions, SimulationJob } from '../pool.ts';
 import type { BatchResponse, Batch } from './batch.ts';
 import type { PackedRun } from './packed-run.ts';
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Plan } from '../../../core/run/run.ts';
 import type { WorkerStats } from '../../../results/campaign-progress.ts';
 import type { Combination } from '../combinations.ts';
-import { type SimulateAllOptions, type RunPool, createUnsaved } from '../simulator-pool.ts';
+import { type SimulateAllOptions, type RunPool, createUnsaved } from '../pool.ts';
 import {
   type BatchResponse,
   responseQueue,

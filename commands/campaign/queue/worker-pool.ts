@@ -5,8 +5,7 @@ import { mutex } from '../../../core/concurrent/mutex.ts';
 import type { Plan } from '../../../core/run/run.ts';
 import { worldTraits } from '../../../core/cluster/world-traits.ts';
 import { chooseWorld } from '../../../plan/worlds/worlds.ts';
-import { runOnCluster } from '../cluster-pool.ts';
-import { createSimulatorPool } from '../simulator-pool.ts';
+import { createClusterPool, createSimulatorPool } from '../pool.ts';
 import type { QueuedRunResult } from './batch.ts';
 import { packRun } from './packed-run.ts';
 
@@ -47,12 +46,14 @@ async function runOnClusters(plans: readonly Plan[]): Promise<readonly QueuedRun
   await using directory = await mkdtempDisposable(join(tmpdir(), 'dtest-worker-'));
   const store = directory.path;
   const results: QueuedRunResult[] = [];
-  for (const plan of plans) {
-    const startMs = performance.now();
-    const { digest, saved } = await runOnCluster(plan, { store, campaign: '' });
-    const result = { digest, wallMs: performance.now() - startMs };
-    if (digest.outcome !== 'invalid' || saved.path === null) results.push(result);
-    else results.push({ ...result, run: await packRun(saved.path, saved.failure) });
-  }
+  await using pool = createClusterPool({ workers: 1, store, campaign: '' });
+  const jobs = plans.map((plan) => ({ plan }));
+  await pool.simulateAll(jobs, {
+    async onResult({ plan }, digest, wallMs) {
+      const saved = digest.outcome === 'invalid' && (await pool.save(plan, { store, facts: {} }));
+      if (saved === false || saved.path === null) results.push({ digest, wallMs });
+      else results.push({ digest, wallMs, run: await packRun(saved.path, saved.failure) });
+    },
+  });
   return results;
 }

@@ -7,13 +7,14 @@ import type { SavedRun } from '../runs/open-run.ts';
 import { RunAborted, type ExecutedRun, type RunRequest, recordRun } from '../runs/saved-run.ts';
 import { removeLeftovers } from '../../../plan/worlds/clean-worlds.ts';
 import { chooseWorld } from '../../../plan/worlds/worlds.ts';
-import { removeOwnDirectory } from '../../../core/host/files.ts';
 import {
   type AttemptPool,
   type AttemptResult,
   createAbortedResult,
   createAttemptResult,
 } from './pool.ts';
+import { createClusterExecutor } from '../executor/cluster-executor.ts';
+import { describeTaskFailure } from '../executor/executor.ts';
 
 /** A run with its directory, which is deleted with the pool unless it is kept. */
 export interface RecordedAttempt extends AttemptResult {
@@ -43,34 +44,35 @@ export function createRecordingPool(options: RecordingOptions): RecordingPool {
   const { parts, choices, signal, onNote } = options;
   const { store } = choices;
   const paths: string[] = [];
-  const kept = new Set<string>();
   let latest = options.original.directory.path;
   const originalStartedAt = options.original.test.startedAt;
+  const executor = createClusterExecutor({
+    workers: 1,
+    interrupted: signal,
+    async prepare(plan) {
+      const { world } = await chooseWorld(plan.world, parts.system, choices);
+      if (paths.length === 0) for (const line of await removeLeftovers(world)) onNote?.(line);
+      return { parts, world, store, facts: { originalStartedAt } };
+    },
+    record: recordRun,
+    reduce: (plan, recorded): RecordedAttempt => ({
+      ...createAttemptResult(plan, parts.workload, recorded.run),
+      path: recorded.run.path,
+      recorded,
+    }),
+  });
   const record: RecordingPool['record'] = async (plan, facts = {}) => {
-    // A simulated world cannot be reused.
-    const { world } = await chooseWorld(plan.world, parts.system, choices);
-    const isFirst = paths.length === 0;
-    if (isFirst) for (const line of await removeLeftovers(world)) onNote?.(line);
-    try {
-      const request = {
-        plan,
-        parts,
-        world,
-        store,
-        keep: false,
-        facts: { ...facts, originalStartedAt },
-      };
-      const recorded = await recordRun(request, { signal });
-      const { path } = recorded.run;
-      paths.push(path);
-      return { ...createAttemptResult(plan, parts.workload, recorded.run), path, recorded };
-    } catch (error) {
-      // An existing cluster may still have a fault, and must get no further ones.
-      const isFatal = signal?.aborted !== true && (isFirst || plan.world === 'existing');
-      if (isFatal || !(error instanceof RunAborted)) throw error;
-      paths.push(error.path);
-      return { ...createAbortedResult(messageOf(error.cause)), path: error.path };
+    const result = await executor.run(plan, { facts });
+    if (result.kind === 'done') {
+      paths.push(result.value.path);
+      return result.value;
     }
+    const error = result.kind === 'failed' ? result.error : new Error(describeTaskFailure(result));
+    // An existing cluster may still have a fault, and must get no further ones.
+    const isFatal = signal?.aborted !== true && (paths.length === 0 || plan.world === 'existing');
+    if (isFatal || !(error instanceof RunAborted)) throw error;
+    paths.push(error.path);
+    return { ...createAbortedResult(messageOf(error.cause)), path: error.path };
   };
   return {
     workers: 1,
@@ -79,12 +81,12 @@ export function createRecordingPool(options: RecordingOptions): RecordingPool {
       const result = await record(plan);
       return signal?.aborted === true ? undefined : result;
     },
-    keep: (path) => void kept.add(path),
+    keep: executor.keep,
     setLatest(path) {
       latest = path;
     },
     async [Symbol.asyncDispose]() {
-      for (const path of paths.filter((each) => !kept.has(each))) await removeOwnDirectory(path);
+      for (const path of paths) await executor.release(path);
       if (paths.length > 0) await pointLatestAt(store, latest);
     },
   };

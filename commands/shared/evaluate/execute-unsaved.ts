@@ -23,6 +23,9 @@ export async function executeUnsaved(
   }
   await using directory = await createTemporaryWorkDirectory(plan.workload);
   const workDir = directory.path;
-  const test = createTest(request, { runId: `${plan.workload}-${randomBytes(4).toString('hex')}`, workDir });
+  const test = createTest(request, {
+    runId: `${plan.workload}-${randomBytes(4).toString('hex')}`,
+    workDir,
+  });
   return await executeTest(test, noSink, { signal });
 }

@@ -7,42 +7,46 @@ import { listBuilds } from '../../../worlds/simulator/go/build.ts';
 import { type PoolSize, countPayingThreads } from './paying-threads.ts';
 import { watchTimeBudget } from './time-budget.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
+import type { Executor, ExecutorOptions, TaskEnding, TaskResult } from './executor.ts';
+import type { TaskMessage, Tasks } from './serve-tasks.ts';
 
 /** The build finds the module of a thread only where `entryUrl` is the argument of `new Worker`. */
 type StartWorker = (options: WorkerOptions) => Worker;
 
-interface PlanTask {
-  readonly plan: Plan;
+export interface ThreadOptions extends ExecutorOptions {
+  readonly size: PoolSize;
+  /** The CPU time after which a run is taken to hang. Default: by the kind of its nodes. */
+  readonly budgetMs?: number | undefined;
 }
 
-/** How a task ended without a response. */
-export type ThreadEnding =
-  | { readonly kind: 'died'; readonly error: Error }
-  | { readonly kind: 'abandoned' }
-  | { readonly kind: 'overdue'; readonly budgetMs: number };
-
-export interface ThreadReply<Response> {
-  readonly answer: Response | ThreadEnding;
-  readonly wallMs: number;
+interface TaskOptions {
+  /** The CPU time of the task, as a multiple of a run's. Default: 1. */
+  readonly budgetFactor?: number;
+  /** Whether it finishes despite an interruption. Default: false. */
+  readonly isEssential?: boolean;
 }
 
-interface TaskLimits {
+type TaskValue<Task extends Tasks[string]> = Awaited<ReturnType<Task>>;
+
+/** `Table` is what the module of its threads passes to `serveTasks`. */
+export interface ThreadExecutor<Table extends Tasks>
+  extends Executor<TaskValue<Table['run']>>, AsyncDisposable {
+  call<Name extends keyof Table & string>(
+    name: Name,
+    plan: Plan,
+    input: Parameters<Table[Name]>[1],
+    options?: TaskOptions,
+  ): Promise<TaskResult<TaskValue<Table[Name]>>>;
+}
+
+interface TaskLimits extends ExecutorOptions {
   /** The CPU time that the task may take. */
   readonly budgetMs: number;
-  /** Soon after it has aborted, the task is abandoned. */
-  readonly interrupted: AbortSignal | undefined;
 }
 
-/** It handles one task at a time. It gets the task with `builds`, and posts one response. */
-interface Thread<Task, Response> extends AsyncDisposable {
-  ask(task: Task, limits: TaskLimits): Promise<ThreadReply<Response>>;
-}
-
-export interface ThreadPool<Task, Response> extends Thread<Task, Response> {
-  /** Returns how many tasks it runs at once by now. That never falls. */
-  readonly size: () => number;
-  /** Resolves when it has this size, which may be never. */
-  readonly waitForSize: (size: number) => Promise<void>;
+/** It handles one task at a time. */
+interface Thread extends AsyncDisposable {
+  ask(task: Omit<TaskMessage, 'builds'>, limits: TaskLimits): Promise<TaskResult<unknown>>;
 }
 
 /** CPU time limit per run. A simulated minute normally takes less than a second. */
@@ -63,20 +67,20 @@ const heapMb = 1024;
 const maxProgramRunsPerThread = 500;
 
 /** Returns the CPU time after which the simulation of a plan is taken to hang. */
-export function getRunBudgetMs(plan: Plan): number {
+function getRunBudgetMs(plan: Plan): number {
   return getNodeKind(plan) === 'program' ? programDeadlineMs : deadlineMs;
 }
 
 /** One task can take minutes, so a pool also reconsiders its size between two results. */
 const growthIntervalMs = 250;
 
-/** Creates a pool whose threads start when they get their first task. */
-export function createThreadPool<Task extends PlanTask, Response extends { readonly kind: string }>(
+/** Creates an executor whose threads start when they get their first task. Disposing of it ends them at once. */
+export function createThreadExecutor<Table extends Tasks>(
   startWorker: StartWorker,
-  wanted: PoolSize,
-): ThreadPool<Task, Response> {
+  { size: wanted, budgetMs, interrupted }: ThreadOptions,
+): ThreadExecutor<Table> {
   const { max, expectedTasks: expected } = typeof wanted === 'number' ? { max: wanted } : wanted;
-  const threads = Array.from({ length: max }, () => createThread<Task, Response>(startWorker));
+  const threads = Array.from({ length: max }, () => createThread(startWorker));
   // The thread that was used last gets the next task, so that tasks in a row keep to one with optimized code.
   const idle = [...threads];
   const turns = channel<null>(max);
@@ -98,24 +102,32 @@ export function createThreadPool<Task extends PlanTask, Response extends { reado
   };
   grow();
   const timer = setInterval(grow, growthIntervalMs).unref();
-  return {
-    size: () => size,
-    waitForSize: async (awaited) => await sizesReached[awaited - 1]?.promise,
-    async ask(task, limits) {
-      load.waiting++;
-      await turns.receive();
-      load.waiting--;
-      load.begun++;
+  const call: ThreadExecutor<Table>['call'] = async (name, plan, input, options = {}) => {
+    const { budgetFactor = 1, isEssential = false } = options;
+    const limits = {
+      budgetMs: (budgetMs ?? getRunBudgetMs(plan)) * budgetFactor,
+      interrupted: isEssential ? undefined : interrupted,
+    };
+    load.waiting++;
+    await turns.receive();
+    load.waiting--;
+    load.begun++;
+    grow();
+    const own = idle.pop() as Thread;
+    try {
+      return (await own.ask({ name, plan, input }, limits)) as TaskResult<never>;
+    } finally {
       grow();
-      const own = idle.pop() as Thread<Task, Response>;
-      try {
-        return await own.ask(task, limits);
-      } finally {
-        grow();
-        idle.push(own);
-        void turns.send(null);
-      }
-    },
+      idle.push(own);
+      void turns.send(null);
+    }
+  };
+  return {
+    maxWorkers: max,
+    countWorkers: () => size,
+    waitForWorkers: async (awaited) => await sizesReached[awaited - 1]?.promise,
+    run: (plan) => call('run', plan, undefined as never),
+    call,
     async [Symbol.asyncDispose]() {
       clearInterval(timer);
       await Promise.all(threads.map((each) => each[Symbol.asyncDispose]()));
@@ -124,9 +136,7 @@ export function createThreadPool<Task extends PlanTask, Response extends { reado
 }
 
 /** Creates a handle for one worker thread, which is replaced if it dies, times out or is old. */
-function createThread<Task extends PlanTask, Response extends { readonly kind: string }>(
-  startWorker: StartWorker,
-): Thread<Task, Response> {
+function createThread(startWorker: StartWorker): Thread {
   let worker: Worker | null = null;
   let programRuns = 0;
   const end = async (): Promise<void> => {
@@ -137,47 +147,48 @@ function createThread<Task extends PlanTask, Response extends { readonly kind: s
   };
   return {
     async ask(task, limits) {
-      if (limits.interrupted?.aborted === true) return { answer: { kind: 'abandoned' }, wallMs: 0 };
+      if (limits.interrupted?.aborted === true) return { kind: 'abandoned', wallMs: 0 };
       const startMs = performance.now();
       worker ??= startWorker({ resourceLimits: { maxOldGenerationSizeMb: heapMb } });
-      const answer = await runTask<Response>(worker, task, limits);
+      const { ending, hasResponded } = await runTask(worker, task, limits);
       const isOld =
         getNodeKind(task.plan) === 'program' && ++programRuns >= maxProgramRunsPerThread;
-      if (isOld || ['died', 'overdue', 'abandoned'].includes(answer.kind)) await end();
-      return { answer, wallMs: performance.now() - startMs };
+      if (isOld || !hasResponded) await end();
+      return { ...ending, wallMs: performance.now() - startMs };
     },
     [Symbol.asyncDispose]: end,
   };
 }
 
-function runTask<Response>(
+function runTask(
   worker: Worker,
   task: object,
   { budgetMs, interrupted }: TaskLimits,
-): Promise<Response | ThreadEnding> {
+): Promise<{ readonly ending: TaskEnding<unknown>; readonly hasResponded: boolean }> {
   return new Promise((resolve) => {
     let graceTimer: NodeJS.Timeout | undefined;
     const startGrace = (): void => {
       graceTimer = setTimeout(() => settle({ kind: 'abandoned' }), interruptionGraceMs);
     };
-    const settle = (outcome: Response | ThreadEnding): void => {
+    const settle = (ending: TaskEnding<unknown>, hasResponded = false): void => {
       cancelDeadline();
       clearTimeout(graceTimer);
       interrupted?.removeEventListener('abort', startGrace);
-      worker.off('message', settle).off('error', onError).off('exit', onExit);
-      resolve(outcome);
+      worker.off('message', onMessage).off('error', onError).off('exit', onExit);
+      resolve({ ending, hasResponded });
     };
-    const onError = (error: Error): void => settle({ kind: 'died', error });
+    const onMessage = (ending: TaskEnding<unknown>): void => settle(ending, true);
+    const onError = (error: Error): void => settle({ kind: 'failed', error });
     const onExit = (code: number): void =>
       settle({
-        kind: 'died',
+        kind: 'failed',
         error: new Error(`the thread exited (code ${code}) before it responded`),
       });
     const cancelDeadline = watchTimeBudget(worker, budgetMs, () =>
       settle({ kind: 'overdue', budgetMs }),
     );
     interrupted?.addEventListener('abort', startGrace);
-    worker.on('message', settle).on('error', onError).on('exit', onExit);
+    worker.on('message', onMessage).on('error', onError).on('exit', onExit);
     worker.postMessage({ ...task, builds: listBuilds() });
   });
 }

@@ -1,0 +1,69 @@
+// Executes the many runs of a campaign or a search: simulated ones on threads, and real ones on clusters. The
+// caller supplies the reduction of a run, so that it keeps only what it needs of each.
+import { forEachConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';
+import { messageOf } from '../../../core/message-of.ts';
+import type { Plan } from '../../../core/run/run.ts';
+
+export interface Executor<Value> {
+  readonly maxWorkers: number;
+  /** Returns how many runs it executes at once by now. That never falls. */
+  readonly countWorkers: () => number;
+  /** Resolves when it has so many workers, which may be never. */
+  readonly waitForWorkers: (count: number) => Promise<void>;
+  /**
+   * Executes, checks and reduces a run. It never rejects. `stop` ends the run only if its plan does not bound
+   * its time.
+   */
+  run(
+    plan: Plan,
+    options?: { readonly stop?: AbortSignal | undefined },
+  ): Promise<TaskResult<Value>>;
+}
+
+export interface ExecutorOptions {
+  /** When it aborts, the executor ends the work in progress. Default: all work finishes. */
+  readonly interrupted?: AbortSignal | undefined;
+}
+
+export type TaskFailure =
+  | { readonly kind: 'failed'; readonly error: unknown }
+  /** It has exceeded its CPU time. */
+  | { readonly kind: 'overdue'; readonly budgetMs: number }
+  /** It was given up before it had seen anything, and counts as not run. */
+  | { readonly kind: 'abandoned' };
+
+export type TaskEnding<Value> = { readonly kind: 'done'; readonly value: Value } | TaskFailure;
+
+export type TaskResult<Value> = TaskEnding<Value> & {
+  readonly wallMs: number;
+  /** The directory of a run on a cluster. */
+  readonly path?: string | undefined;
+};
+
+export function describeTaskFailure(failure: TaskFailure): string {
+  switch (failure.kind) {
+    case 'failed':
+      return messageOf(failure.error);
+    case 'overdue':
+      return `did not end within ${failure.budgetMs / 1000} s of CPU time`;
+    case 'abandoned':
+      return 'was interrupted';
+  }
+}
+
+/**
+ * Runs jobs on all workers, until `stop` aborts. Jobs are pulled lazily, so the iterable may be infinite or
+ * depend on earlier results. A worker waits for `onResult`. Rejects only if that or `jobs` throws.
+ */
+export function runAll<Job extends { readonly plan: Plan }, Value>(
+  executor: Executor<Value>,
+  jobs: Iterable<Job>,
+  stop: AbortSignal | undefined,
+  onResult: (job: Job, result: TaskResult<Value>) => unknown,
+): Promise<void> {
+  const { maxWorkers: workers, waitForWorkers } = executor;
+  return forEachConcurrent(jobs, { workers, waitForWorkers, signal: stop }, async (job, broken) => {
+    const result = await executor.run(job.plan, { stop });
+    await onResult(job, broken.aborted ? { ...result, kind: 'abandoned' } : result);
+  });
+}
