@@ -5,8 +5,9 @@ import type { Run } from '../core/run/run.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { listCaveats } from './caveats.ts';
 import { verdictSection } from './page/sections.ts';
-import { formatSummary } from './summary.ts';
 import { sampleRun } from './testing/sample-run.ts';
+import { formatWhole } from './document/verbose.ts';
+import { createRunDocument } from './brief/run.ts';
 
 const sample = sampleRun({ ops: 200, seconds: 30 });
 const faults = [...sample.history.events()].filter(isFaultEvent);
@@ -69,7 +70,7 @@ describe('caveats of an invalid run', () => {
 
   it('appear in the terminal and in the report', () => {
     const run = createRun(firstFaultNs - 1, []);
-    expect(formatSummary(run)).toContain('had no baseline');
+    expect(formatWhole(createRunDocument(run))).toContain('had no baseline');
     expect(verdictSection(run).markup).toContain('had no baseline');
   });
 });

@@ -15,10 +15,11 @@ import {
 } from './junit-document.ts';
 import { shorten } from '../core/visible-text.ts';
 import { listRunCommands } from './replay-command.ts';
-import { formatPeriods } from './summary.ts';
 import { formatGeography } from '../core/cluster/geography.ts';
 import { formatFindingLines } from './findings.ts';
 import type { Outcome } from '../core/verdict/exit-codes.ts';
+import { formatElements } from './document/verbose.ts';
+import { listPeriodElements } from './brief/run.ts';
 
 /**
  * Renders `junit.xml` for CI: one suite for the run, with a case for each verdict and threshold.
@@ -57,7 +58,7 @@ export function renderRunJunit(run: Run, outcome: Outcome = run.results): string
       ...formatFindingLines(results.findings),
       ...listRunCommands(run),
       `${run.path}/report.html`,
-      ...formatPeriods(run),
+      ...formatElements(listPeriodElements(run)),
     ]
       .join('\n')
       .trimEnd(),

@@ -3,16 +3,17 @@ import { historyOf } from '../core/history/history.ts';
 import type { SimulatedEnvironment } from '../core/simulation/environment.ts';
 import { markdown } from './markdown.ts';
 import { revealHiddenCharacters } from '../core/visible-text.ts';
-import { formatSummary } from './summary.ts';
 import { hostileValues } from './testing/hostile.ts';
 import { hostileRun } from './testing/hostile-run.ts';
 import { invalidRun } from './testing/invalid-run.ts';
 import { sampleRun } from './testing/sample-run.ts';
+import { formatWhole } from './document/verbose.ts';
+import { createRunDocument } from './brief/run.ts';
 
 describe('the terminal summary', () => {
   it('starts with the verdict and ends with the command', () => {
     const run = invalidRun({ ops: 200, seconds: 10 });
-    const lines = formatSummary(run).split('\n');
+    const lines = formatWhole(createRunDocument(run)).split('\n');
     expect(`${lines[0]} ${lines[1]?.trim()}`).toBe(`✗ INVALID  ${run.results.reason}`);
     expect(lines).toContain(`report     ${run.path}/report.html`);
     expect(lines.at(-1)).toBe(`reproduce  ${run.command}`);
@@ -24,13 +25,13 @@ describe('the terminal summary', () => {
     const unclear = { ...event, phase: 'info', reason: 'unclear', error: 'is locked' } as const;
     const stats = { ...run.results.stats, reasons: { unclear: 1 } };
     const results = { ...run.results, stats, valid: 'unknown' as const };
-    expect(formatSummary({ ...run, results, history: historyOf([unclear]) })).toContain(
-      'such as: is locked',
-    );
+    expect(
+      formatWhole(createRunDocument({ ...run, results, history: historyOf([unclear]) })),
+    ).toContain('such as: is locked');
   });
 
   it('numbers the steps, and marks the operation that cannot be linearized', () => {
-    const text = formatSummary(invalidRun({ ops: 10 }));
+    const text = formatWhole(createRunDocument(invalidRun({ ops: 10 })));
     expect(text).toMatch(/^ +\d+\. 4\.0070 s {2}process 0: write 5 on n1, ok after 895 ms/mu);
     expect(text).toMatch(
       /^✗ +\d+\. 4\.9200 s {2}process 12: read → 2 on n3 .*;\s+cannot be linearized/mu,
@@ -40,31 +41,37 @@ describe('the terminal summary', () => {
   it('says if bursts have raised the latencies', () => {
     const run = sampleRun({ ops: 20, seconds: 2 });
     const plan = { ...run.plan, conditions: { burstPeriodMs: 250 } as SimulatedEnvironment };
-    expect(formatSummary(run)).not.toContain('in bursts');
-    expect(formatSummary({ ...run, plan })).toContain('in bursts');
+    expect(formatWhole(createRunDocument(run))).not.toContain('in bursts');
+    expect(formatWhole(createRunDocument({ ...run, plan }))).toContain('in bursts');
   });
 
   it('has colors only on request', () => {
     const run = sampleRun({ ops: 20, seconds: 2 });
-    expect(formatSummary(run)).not.toContain('\u{1b}');
+    expect(formatWhole(createRunDocument(run))).not.toContain('\u{1b}');
     const met = { ...run, results: { ...run.results, thresholds: [], exitCode: 0 } };
-    expect(formatSummary(met, { color: true })).toMatch(/^\u{1b}\[1;32m✓ VALID\u{1b}\[0m /u);
+    expect(formatWhole(createRunDocument(met), { color: true })).toMatch(
+      /^\u{1b}\[1;32m✓ VALID\u{1b}\[0m /u,
+    );
   });
 
   it('explains a missed threshold whose metric is within the limit', () => {
     const run = sampleRun({ ops: 20, seconds: 2 });
     const why = '3 operations were due and never sent';
     const thresholds = [{ text: 'p99<10s', measured: 945, met: false, why }];
-    const text = formatSummary({ ...run, results: { ...run.results, thresholds } });
+    const text = formatWhole(
+      createRunDocument({ ...run, results: { ...run.results, thresholds } }),
+    );
     expect(text).toContain(`945 ms  ✗ missed: ${why}`);
   });
 
   it.each(hostileValues)('lets %j neither move the cursor nor add a line', (value) => {
-    const text = formatSummary(hostileRun(value));
+    const text = formatWhole(createRunDocument(hostileRun(value)));
     // Harmless text of the same length wraps into the same number of lines.
     const tame = revealHiddenCharacters(value).replace(/\s+/gu, ' ');
     expect(text).not.toMatch(/[^\P{Cc}\n]|\p{Bidi_Control}/u);
-    expect(text.split('\n')).toHaveLength(formatSummary(hostileRun(tame)).split('\n').length);
+    expect(text.split('\n')).toHaveLength(
+      formatWhole(createRunDocument(hostileRun(tame))).split('\n').length,
+    );
   });
 });
 

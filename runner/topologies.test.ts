@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import type { Json } from '../core/json.ts';
 import type { Role, RoleKind } from '../core/system/roles.ts';
 import { unreachable } from '../nemesis/unreachable.ts';
-import { formatSummary } from '../reports/summary.ts';
 import { parseLeadership } from '../systems/custom/leadership.ts';
 import { listFaultScopes } from './faults/fault-scopes.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
@@ -15,6 +14,8 @@ import {
   runScript,
   createStore,
 } from './testing/scripted-cluster.ts';
+import { formatWhole } from '../reports/document/verbose.ts';
+import { createRunDocument } from '../reports/brief/run.ts';
 
 const toStatus = (node: string, reported: unknown) => parseLeadership(node, reported, String);
 
@@ -253,7 +254,9 @@ describe('two replicas with a database', () => {
     expect(faultEvents[0]?.value).toMatchObject({ targets: ['n1'] });
     expect(Object.keys(results.exercised?.nodes ?? {})).toEqual(['n2', 'n3']);
     const about = { name: '', path: '', startedAt: '', command: '', facts: {} };
-    const text = formatSummary({ ...about, plan, history: execution.history, results });
+    const text = formatWhole(
+      createRunDocument({ ...about, plan, history: execution.history, results }),
+    );
     expect(text).toContain('faults on the role web (no effective fault targeted it)');
     expect(text).toMatch(/served by +web-1 [\d.]+ %, web-2 \d+/);
     expect(text).not.toMatch(/\bn\d|failover/);

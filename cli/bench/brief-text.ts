@@ -3,16 +3,23 @@ import type { Bench } from '../../core/run/bench.ts';
 import type { Comparison } from '../../core/run/comparison.ts';
 import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { describeSharedParameters } from '../../reports/benchmark/cell-labels.ts';
-import { chooseLeadGroup, selectKeyCells, summarizeCells } from '../../reports/benchmark/cells.ts';
-import { explainDifference } from '../../reports/benchmark/costs.ts';
+import {
+  type MeasuredCell,
+  chooseLeadGroup,
+  selectKeyCells,
+  summarizeCells,
+} from '../../reports/benchmark/cells.ts';
+import { buildCostTable, costCaption, explainDifference } from '../../reports/benchmark/costs.ts';
 import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
-import { listNotes, listProblems } from '../../reports/benchmark/notes.ts';
+import { describePinning, listNotes, listProblems } from '../../reports/benchmark/notes.ts';
 import { describeObjective } from '../../reports/benchmark/objectives.ts';
 import {
   type Block,
+  type Document,
+  abridge,
   allowOmission,
+  detail,
   keep,
-  layOut,
   spacing,
   weights,
 } from '../../reports/brief/layout.ts';
@@ -29,22 +36,43 @@ import { markGate } from '../../reports/comparison/format.ts';
 import { listOtherHeadlines } from '../../reports/comparison/headlines.ts';
 import { buildRankingTable } from '../../reports/comparison/tables.ts';
 import { plural } from '../../reports/format.ts';
-import { formatTextTable } from '../../reports/table.ts';
-import { type BenchOutcome, listFaultLines } from './result-text.ts';
+import { type Table, formatTextTable } from '../../reports/table.ts';
+import { buildNetworkTable, networkCaption } from '../../reports/benchmark/network.ts';
+import { type ComparisonStyle, createComparisonDocument } from '../../reports/comparison/text.ts';
+import { listErrorLines, listFaultLines } from './cell-lines.ts';
+import {
+  type Element,
+  command,
+  gap,
+  list,
+  path as pathElement,
+  row,
+  table,
+} from '../../reports/document/elements.ts';
 
-/** Formats what follows the headline of a benchmark. `notes` are the command's own. */
-export function formatBriefBench(
+/** Where a benchmark was saved and how it finished. */
+export interface BenchOutcome extends ComparisonStyle {
+  readonly comparison: Comparison | null;
+  readonly path: string;
+  /** Whether Ctrl-C interrupted it. */
+  readonly interrupted: boolean;
+  /** Why the report could not be rendered, or null. */
+  readonly problem: string | null;
+}
+
+/** Creates the document of a benchmark: the answer, its reasons, and notes. `notes` are the command's own. */
+export function createBenchDocument(
   bench: Bench,
-  { comparison, path, problem, interrupted, color }: BenchOutcome,
+  { comparison, path, problem, interrupted, ...style }: BenchOutcome,
   outcome: Outcome,
   notes: readonly string[],
-): string {
+): Document {
   const measured = summarizeCells(bench).filter(({ rounds }) => rounds.length > 0);
   const said = bench.rounds.find(({ verdict }) => outcome.reason.endsWith(verdict.reason));
   const problems = listProblems(bench)
     .filter((line) => said === undefined || !line.endsWith(said.verdict.reason))
     .map((line) => omitRepeats(line, said?.verdict.reason ?? ''));
-  const ranking = comparison && formatTextTable(buildRankingTable(comparison), { color });
+  const ranking = comparison && formatTextTable(buildRankingTable(comparison), style);
   const tables = ranking
     ? [ranking]
     : [measured, selectKeyCells(chooseLeadGroup(measured))].map((cells) =>
@@ -52,8 +80,10 @@ export function formatBriefBench(
       );
   const { world, worldFallback } = bench.facts;
   const where = typeof world === 'string' ? ` (${world.replace(/ \(.*/u, '')})` : '';
+  const rounds = plural(bench.rounds.length, 'round');
+  const earlyEnd = interrupted ? [`ended early, after ${rounds}`] : [];
   const warnings = [
-    ...(interrupted ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : []),
+    ...earlyEnd,
     ...notes,
     ...(typeof worldFallback === 'string' ? [worldFallback] : []),
     ...listNotes(bench).flat(),
@@ -63,21 +93,57 @@ export function formatBriefBench(
   const objectives = bench.objectives.map((each) => describeObjective(bench, each).sentence);
   const hasFault = bench.cells.some(({ fault }) => fault !== null);
   const report = bench.rounds.length === 0 ? `${path}/bench.json` : `${path}/bench-report.html`;
-  return layOut(outcome, [
+  const compared = comparison === null ? [] : createComparisonDocument(comparison, style).blocks;
+  const blocks = [
     spacing,
-    { forms: tables.map((table) => table.split('\n')), weight: weights.advice },
-    spacing,
-    createListRow('problem', problems, weights.evidence),
-    createListRow('objective', objectives, weights.evidence),
-    ...(comparison === null ? [] : listComparisonBlocks(comparison)),
-    allowOmission(createListRow('why', explainDifference(measured), weights.detail)),
-    createListRow('fault', listFaultLines(measured), weights.evidence),
-    createListRow('note', [...new Set(warnings)], weights.context),
-    createRow('tested', `${describeSharedParameters(bench.cells)}${where}`, weights.context),
-    createUntriedRow(hasFault ? [] : ['correctness under faults (dtest run tests that)'], 1),
+    detail(list(earlyEnd), gap, list(listProblems(bench)), gap, list(objectives), gap),
+    detail(...compared.flatMap(({ elements }) => elements), gap, ...listMeasurements(measured)),
+    detail(list([...listNotes(bench).flat(), ...notes]), gap, ...listFactRows(bench, path)),
+    ...abridge(
+      { forms: tables.map((table) => table.split('\n')), weight: weights.advice },
+      spacing,
+      createListRow('problem', problems, weights.evidence),
+      createListRow('objective', objectives, weights.evidence),
+      ...(comparison === null ? [] : listComparisonBlocks(comparison)),
+      allowOmission(createListRow('why', explainDifference(measured), weights.detail)),
+      createListRow('fault', listFaultLines(measured), weights.evidence),
+      createListRow('note', [...new Set(warnings)], weights.context),
+      createRow('tested', `${describeSharedParameters(bench.cells)}${where}`, weights.context),
+      createUntriedRow(hasFault ? [] : ['correctness under faults (dtest run tests that)'], 1),
+    ),
     createLiteralRow('report', problem ?? report),
+    detail(command('reproduce', bench.command)),
     createNextRow(chooseNextStep(bench, path, outcome)),
-  ]);
+  ];
+  return { outcome, subject: `${bench.name}, ${rounds}`, blocks };
+}
+
+function listMeasurements(measured: readonly MeasuredCell[]): Element[] {
+  const addCaption = (text: string, content: Table<MeasuredCell>): Element[] =>
+    content.rows.length === 0 ? [] : [{ kind: 'heading', text }, table(content)];
+  return [
+    measured.length === 0 ? list(['nothing was measured']) : table(buildBenchTable(measured)),
+    gap,
+    ...addCaption(costCaption, buildCostTable(measured)),
+    list(explainDifference(measured)),
+    gap,
+    ...addCaption(networkCaption, buildNetworkTable(measured)),
+    gap,
+    list([...listErrorLines(measured), ...listFaultLines(measured)]),
+  ];
+}
+
+function listFactRows({ cells, rounds, facts, pinning }: Bench, directory: string): Element[] {
+  const { world, worldFallback } = facts;
+  const valid = rounds.filter(({ verdict }) => verdict.valid === 'valid');
+  return [
+    row('measured', describeSharedParameters(cells)),
+    row('valid', `${valid.length} of ${plural(rounds.length, 'round')}`),
+    row('world', typeof world === 'string' ? world : ''),
+    row('warning', typeof worldFallback === 'string' ? worldFallback : ''),
+    row('pinning', pinning && describePinning(pinning)),
+    pathElement('saved', `${directory}/bench.json`),
+  ];
 }
 
 function hasEarlierBaseline(comparison: Comparison | null): boolean {

@@ -3,15 +3,13 @@ import type { Bench } from '../../core/run/bench.ts';
 import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { describeCellById } from '../../reports/benchmark/cell-labels.ts';
 import { plural } from '../../reports/format.ts';
-import {
-  renderBenchJunit,
-  renderBenchMarkdown,
-  buildBenchNotices,
-} from '../shared/ci/bench-report.ts';
+import { renderBenchJunit, buildBenchNotices } from '../shared/ci/bench-report.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
-import { formatBriefBench } from './brief-text.ts';
-import { formatBench } from './result-text.ts';
+import { createBenchDocument } from './brief-text.ts';
+import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatVerbose } from '../../reports/document/verbose.ts';
+import { formatMarkdown } from '../../reports/document/markdown.ts';
 
 /** Creates the outcome of a benchmark. */
 export function createBenchOutcome(
@@ -24,15 +22,14 @@ export function createBenchOutcome(
   const notes = notCompared === null ? [] : [`not compared: ${notCompared}`];
   const style = { color: wantsColor(), omitsReason: reason === comparison?.reason };
   const shown = { ...report, ...style, interrupted, problem: notDrawn };
+  const document = createBenchDocument(bench, shown, { exitCode, reason }, notes);
   return {
     exitCode,
     reason,
-    text: verbose
-      ? `\n${[formatBench(bench, shown), ...notes].join('\n\n')}`
-      : formatBriefBench(bench, shown, { exitCode, reason }, notes),
+    text: verbose ? formatVerbose(document, style) : formatBrief(document),
     json: { path, ...bench, ...(comparison === null ? {} : { comparison }) },
     renderJunit: (outcome) => renderBenchJunit(report, outcome),
-    renderMarkdown: (outcome) => renderBenchMarkdown(report, outcome),
+    renderMarkdown: (outcome) => formatMarkdown(document, outcome),
     listNotices: () => buildBenchNotices(report),
   };
 }

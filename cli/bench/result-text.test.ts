@@ -5,14 +5,16 @@ import { compareSubjects } from '../../commands/bench/run/render.ts';
 import type { Bench, BenchRound } from '../../core/run/bench.ts';
 import { buildBenchCharts } from '../../reports/benchmark/charts.ts';
 import { formatHeadline } from '../../reports/headline.ts';
-import { formatBriefBench } from './brief-text.ts';
-import { formatBench } from './result-text.ts';
+import { createBenchDocument } from './brief-text.ts';
+import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatVerbose } from '../../reports/document/verbose.ts';
 
 function print(bench: Bench, { isBrief = false } = {}): string {
   const comparison = compareSubjects(bench, 'x')!;
   const outcome = { comparison, path: 'x', interrupted: false, problem: null, color: false };
-  if (!isBrief) return formatBench(bench, outcome);
-  return `${formatHeadline(comparison, false)}\n${formatBriefBench(bench, outcome, comparison, [])}`;
+  const document = createBenchDocument(bench, outcome, comparison, []);
+  if (!isBrief) return formatVerbose(document).trimStart();
+  return `${formatHeadline(comparison, false)}\n${formatBrief(document)}`;
 }
 
 function encode(latencyMs: number): string {

@@ -3,13 +3,15 @@ import {
   buildComparisonCharts,
 } from '../../commands/bench/compare/command/compare.ts';
 import { renderComparisonJunit } from '../../reports/comparison/junit.ts';
-import { renderComparisonMarkdown } from '../../reports/comparison/markdown.ts';
 import { renderComparisonPage } from '../../reports/comparison/page.ts';
-import { formatComparison } from '../../reports/comparison/text.ts';
+import { createComparisonDocument } from '../../reports/comparison/text.ts';
 import { buildComparisonNotices } from '../shared/ci/notices.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
+import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatVerbose } from '../../reports/document/verbose.ts';
+import { formatMarkdown } from '../../reports/document/markdown.ts';
 
 /** Creates the outcome of a comparison. If it passed, its text begins with what it found. */
 export function createComparisonOutcome(
@@ -18,14 +20,16 @@ export function createComparisonOutcome(
 ): TestOutcome {
   const { exitCode, reason } = comparison;
   const hasPassed = exitCode === exitCodes.valid;
+  const style = { color: wantsColor(), omitsReason: !hasPassed };
+  const document = createComparisonDocument(comparison, style);
   return {
     exitCode,
     reason,
     hasOwnHeadline: hasPassed,
-    text: formatComparison(comparison, { color: wantsColor(), verbose, omitsReason: !hasPassed }),
+    text: verbose ? formatVerbose(document, style) : formatBrief(document),
     json: comparison,
     renderJunit: (outcome) => renderComparisonJunit(comparison, command, outcome),
-    renderMarkdown: (outcome) => renderComparisonMarkdown(comparison, outcome),
+    renderMarkdown: (outcome) => formatMarkdown(document, outcome),
     renderHtml: () => renderComparisonPage(comparison, buildComparisonCharts(sources)),
     listNotices: () => buildComparisonNotices(comparison),
   };

@@ -3,16 +3,17 @@ import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { createPinFormat, formatCommand } from '../../commands/explore/inputs.ts';
 import { toPortable } from '../../commands/explore/save.ts';
 import type { Exploration } from '../../core/run/exploration.ts';
-import { formatBriefExploration } from '../../reports/brief/exploration.ts';
+import { createExplorationDocument } from '../../reports/brief/exploration.ts';
 import { renderExplorationJunit } from '../../reports/exploration/junit.ts';
-import { renderExplorationMarkdown } from '../../reports/exploration/markdown.ts';
-import { formatExploration } from '../../reports/exploration/text.ts';
 import { buildExplorationNotices } from '../shared/ci/notices.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { getProgramName } from '../shared/program-name.ts';
 import { withProgress } from '../shared/with-progress.ts';
 import { getExplorationOutcome } from '../../reports/exploration/outcome.ts';
+import { formatMarkdown } from '../../reports/document/markdown.ts';
+import { formatVerbose } from '../../reports/document/verbose.ts';
+import { formatBrief } from '../../reports/brief/layout.ts';
 
 /** Runs an exploration with its progress, and returns its outcome. */
 export async function showExploration(
@@ -34,16 +35,17 @@ export function createExplorationOutcome(exploration: Exploration, verbose: bool
   const command = formatCommand(exploration.inputs, getProgramName());
   const { exitCode, reason } = getExplorationOutcome(portable);
   const hasOwnHeadline = verbose && exploration.scenarios[0]?.valid === exploration.valid;
-  const whole = formatExploration(exploration, { formatPin, color: wantsColor() });
-  const brief = formatBriefExploration(exploration, formatPin, command);
+  const document = createExplorationDocument(exploration, formatPin, command);
+  const whole = formatVerbose(document, { color: wantsColor() });
   return {
     exitCode,
     reason,
     hasOwnHeadline,
-    text: verbose ? `${hasOwnHeadline ? '' : '\n'}${whole}` : brief,
+    text: verbose ? `${hasOwnHeadline ? '' : '\n'}${whole}` : formatBrief(document),
     json: { ...exploration, exitCode },
     renderJunit: (outcome) => renderExplorationJunit(portable, formatPin, command, outcome),
-    renderMarkdown: (outcome) => renderExplorationMarkdown(portable, formatPin, outcome),
+    renderMarkdown: (outcome) =>
+      formatMarkdown(createExplorationDocument(portable, formatPin), outcome),
     listNotices: () => buildExplorationNotices(portable, formatPin),
   };
 }

@@ -3,7 +3,13 @@ import type { ReplayResult } from '../../commands/replay/replay.ts';
 import type { RunResult } from '../../commands/shared/runs/run-result.ts';
 import { wilsonInterval } from '../../runner/verdict/confidence.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
-import { layOut, spacing, weights } from '../../reports/brief/layout.ts';
+import {
+  type Document,
+  detail,
+  formatBrief,
+  spacing,
+  weights,
+} from '../../reports/brief/layout.ts';
 import { isRepeat } from '../../reports/brief/repeats.ts';
 import {
   type NextStep,
@@ -12,16 +18,13 @@ import {
   createNextRow,
   createRow,
 } from '../../reports/brief/rows.ts';
-import { formatBriefRun } from '../../reports/brief/run.ts';
+import { createRunDocument } from '../../reports/brief/run.ts';
 import { formatPath } from '../shared/project.ts';
 import { plural } from '../../reports/format.ts';
 import { buildCases } from '../../reports/junit.ts';
 import { formatClassName, junitDocument } from '../../reports/junit-document.ts';
-import { markdownText } from '../../reports/markdown.ts';
-import { cell, fenced } from '../../reports/markup/markdown-text.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { withNodeNames } from '../../reports/node-names.ts';
-import { formatSummary } from '../../reports/summary.ts';
 import {
   type Outcome,
   exitCodeAfterFailedWrite,
@@ -32,8 +35,9 @@ import { runJson } from '../run/run-json.ts';
 import { runNotices } from '../shared/ci/notices.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { formatFindingLines, listOtherFindings } from '../../reports/findings.ts';
-import { formatMarkdownHeading } from '../../reports/headline.ts';
 import type { Run } from '../../core/run/run.ts';
+import { formatVerbose } from '../../reports/document/verbose.ts';
+import { formatMarkdown } from '../../reports/document/markdown.ts';
 
 /** Creates the outcome of a replay. Its text is about the run that decided it. */
 export function createReplayOutcome(
@@ -53,9 +57,10 @@ export function createReplayOutcome(
     exitCode: isSaved ? exitCode : exitCodeAfterFailedWrite(exitCode),
     reason: reason ?? (times === 1 ? run?.results.reason : undefined) ?? formatRate(replayed),
   };
+  const document = createReplayDocument(report, outcome);
   return {
     ...outcome,
-    text: verbose ? formatVerbose(replayed, worst) : formatBrief(report, outcome),
+    text: verbose ? formatVerbose(document) : formatBrief(document),
     json: {
       schema: 2,
       times,
@@ -75,7 +80,7 @@ export function createReplayOutcome(
       runs: runs.map(({ run }) => runJson(run)),
     },
     renderJunit: (final) => renderReplayJunit(report, final),
-    renderMarkdown: (final) => renderReplayMarkdown(report, final),
+    renderMarkdown: (final) => formatMarkdown(document, final),
     listNotices: () => (run === undefined ? [] : runNotices(run)),
   };
 }
@@ -88,16 +93,7 @@ function hasRate({ times, before }: ReplayResult): boolean {
   return times > 1 || before !== undefined;
 }
 
-function formatVerbose(replayed: ReplayResult, worst: RunResult | undefined): string {
-  return [
-    ...listRuns(replayed.runs),
-    ...(worst === undefined ? [] : [formatSummary(worst.run, { omitsVerdict: true })]),
-    ...(hasRate(replayed) ? [formatRate(replayed)] : []),
-    ...listNotes(replayed),
-  ].join('\n');
-}
-
-function formatBrief(report: ReplayReport, outcome: Outcome): string {
+function createReplayDocument(report: ReplayReport, outcome: Outcome): Document {
   const { replayed, run } = report;
   const rate = formatRate(replayed);
   const notes = listNotes(replayed).filter((note) => !isRepeat(note, outcome.reason));
@@ -106,10 +102,25 @@ function formatBrief(report: ReplayReport, outcome: Outcome): string {
     createListRow('note', notes, weights.evidence),
   ];
   const next = chooseNextStep(report);
-  if (run !== undefined) return formatBriefRun(run, { outcome, additions, next });
   const saved = replayed.runs.slice(0, 1);
   const reports = saved.map(({ path }) => createLiteralRow('report', `${path}/report.html`));
-  return layOut(outcome, [spacing, ...additions, ...reports, createNextRow(next)]);
+  const { blocks } =
+    run === undefined
+      ? { blocks: [spacing, ...additions, ...reports, createNextRow(next)] }
+      : createRunDocument(run, { outcome, additions, next });
+  // The terminal shows a run with only known bugs too.
+  const excused = run === undefined ? findWorstRun(replayed) : undefined;
+  const whole =
+    excused === undefined ? [] : formatVerbose(createRunDocument(excused.run)).split('\n');
+  const lines = [...listRuns(replayed.runs), ...whole];
+  const runs = detail({ kind: 'preformatted', lines, only: 'terminal' });
+  const again = detail({
+    kind: 'literal',
+    label: 'this replay',
+    text: report.command,
+    only: 'markdown',
+  });
+  return { outcome, subject: 'replay', blocks: [runs, ...blocks, again] };
 }
 
 function chooseNextStep({ replayed, run, command }: ReplayReport): NextStep {
@@ -187,17 +198,6 @@ function listRemarks({ replayed }: ReplayReport): string[] {
   const { reason, notes } = replayed;
   const rate = reason === undefined || hasRate(replayed) ? [formatRate(replayed)] : [];
   return [...(reason === undefined ? [] : [reason]), ...rate, ...notes];
-}
-
-function renderReplayMarkdown(report: ReplayReport, outcome: Outcome): string {
-  return [
-    formatMarkdownHeading(outcome, 'replay'),
-    listRemarks(report)
-      .map((line) => `- ${cell(line, 2000)}`)
-      .join('\n'),
-    fenced(report.command),
-    report.run === undefined ? '' : markdownText(report.run),
-  ].join('\n\n');
 }
 
 function renderReplayJunit(report: ReplayReport, outcome: Outcome): string {

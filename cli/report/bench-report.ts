@@ -8,9 +8,10 @@ import { wantsColor } from '../shared/color.ts';
 import { compareSubjects, renderReport } from '../../commands/bench/run/render.ts';
 import { benchToSide } from '../../commands/bench/compare/bench-side.ts';
 import { formatHeadline } from '../../reports/headline.ts';
-import { formatBriefBench } from '../bench/brief-text.ts';
+import { createBenchDocument } from '../bench/brief-text.ts';
 import { getBenchOutcome } from '../bench/output.ts';
-import { formatBench } from '../bench/result-text.ts';
+import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatVerbose } from '../../reports/document/verbose.ts';
 
 /** Regenerates the report of a saved benchmark from its measurements. */
 export async function reportBench(
@@ -24,13 +25,11 @@ export async function reportBench(
   const outcome = { path, comparison, interrupted: false, problem, color: wantsColor() };
   const { valid } = benchToSide(bench, { label: '', path, named: true });
   const verdict = getBenchOutcome({ ...bench, valid, comparison, notCompared: null }, false);
-  const brief = [
-    formatHeadline(verdict, wantsColor()),
-    formatBriefBench(bench, outcome, verdict, []),
-  ];
+  const document = createBenchDocument(bench, outcome, verdict, []);
+  const text = verbose ? formatVerbose(document, outcome) : formatBrief(document);
   const exitCode = problem === null ? exitCodes.valid : exitCodes.error;
   return {
-    text: verbose ? formatBench(bench, outcome) : brief.join('\n'),
+    text: `${formatHeadline(verdict, outcome.color)}\n${text}`,
     json: { path, ...bench, ...(comparison === null ? {} : { comparison }) },
     exitCode,
   };

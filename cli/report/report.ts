@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import type { Results } from '../../core/run/run.ts';
-import { formatSummary } from '../../reports/summary.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
 import { rejectHistoryFileOptions } from '../../commands/check/settings.ts';
@@ -27,6 +26,8 @@ import { writeReports } from '../../commands/explore/save.ts';
 import { createExplorationOutcome } from '../explore/output.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { readExploration } from '../../commands/explore/read-exploration.ts';
+import { formatWhole } from '../../reports/document/verbose.ts';
+import { createRunDocument } from '../../reports/brief/run.ts';
 
 export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
@@ -85,7 +86,7 @@ async function reportRun(
   // The exit code reflects the rendering of the report, not the verdict.
   const exitCode = problems.length === 0 ? exitCodes.valid : exitCodes.error;
   return {
-    text: [formatSummary(run), ...notes, ...warnings, ...problems].join('\n'),
+    text: [formatWhole(createRunDocument(run)), ...notes, ...warnings, ...problems].join('\n'),
     json: runJson(run),
     exitCode,
   };

@@ -1,14 +1,14 @@
 import type { Run } from '../../core/run/run.ts';
-import { keep, weights } from '../../reports/brief/layout.ts';
+import { type Document, formatBrief, keep, weights } from '../../reports/brief/layout.ts';
 import { type NextStep, createListRow } from '../../reports/brief/rows.ts';
-import { formatBriefRun } from '../../reports/brief/run.ts';
+import { createRunDocument } from '../../reports/brief/run.ts';
 import { renderRunJunit } from '../../reports/junit.ts';
-import { markdownText } from '../../reports/markdown.ts';
 import { createNodeNamer, withNodeNames } from '../../reports/node-names.ts';
-import { formatSummary } from '../../reports/summary.ts';
 import { runNotices } from '../shared/ci/notices.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { runJson } from './run-json.ts';
+import { formatVerbose } from '../../reports/document/verbose.ts';
+import { formatMarkdown } from '../../reports/document/markdown.ts';
 
 interface RunOutput {
   readonly verbose: boolean;
@@ -20,19 +20,19 @@ interface RunOutput {
 /** Creates the outcome of a run. */
 export function createRunOutcome(run: Run, { verbose, notes, next }: RunOutput): TestOutcome {
   const named = withNodeNames(run);
+  const createDocument = (): Document => {
+    const additions = [createListRow('note', notes, weights.caveat), keep(formatKeptCluster(run))];
+    return createRunDocument(run, { additions, next });
+  };
   return {
     exitCode: named.results.exitCode,
     reason: named.results.reason,
     get text() {
-      const kept = formatKeptCluster(run);
-      if (verbose)
-        return [formatSummary(run, { omitsVerdict: true }), ...kept, ...notes].join('\n');
-      const additions = [createListRow('note', notes, weights.caveat), keep(kept)];
-      return formatBriefRun(run, { additions, next });
+      return verbose ? formatVerbose(createDocument()) : formatBrief(createDocument());
     },
     json: runJson(run),
     renderJunit: (outcome) => renderRunJunit(named, outcome),
-    renderMarkdown: (outcome) => markdownText(named, outcome),
+    renderMarkdown: (outcome) => formatMarkdown(createDocument(), outcome),
     listNotices: () => runNotices(named),
   };
 }

@@ -7,7 +7,7 @@ import type { Plan } from '../../core/run/run.ts';
 import { plural } from '../../reports/format.ts';
 import { summarizeExperiment } from '../../reports/explanation/lead.ts';
 import { createLiteralRow } from '../../reports/brief/rows.ts';
-import { formatBriefRun } from '../../reports/brief/run.ts';
+import { createRunDocument } from '../../reports/brief/run.ts';
 import { formatDebugCommand } from '../../reports/debug-command.ts';
 import { formatHeadline } from '../../reports/headline.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
@@ -17,6 +17,7 @@ import type { CommandOutcome } from '../shared/outcome.ts';
 import { describeRun } from '../shared/progress-line.ts';
 import { formatChangesTable } from './changes-table.ts';
 import { formatOperationsTable } from './operations-table.ts';
+import { formatBrief } from '../../reports/brief/layout.ts';
 
 /** Formats the result of shrinking a run or a history. */
 export function outputShrink(shrunk: ShrunkRun | ShrunkHistory): CommandOutcome {
@@ -47,13 +48,15 @@ function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun):
     formatChangesTable(before, after),
     '',
     formatHeadline(run, wantsColor()),
-    formatBriefRun(run.run, {
-      additions: schedulePath === undefined ? [] : [createLiteralRow('schedule', schedulePath)],
-      next:
-        debug === null
-          ? { command: `dtest replay ${shellQuote(run.path)}`, purpose: 'repeats the shrunk run' }
-          : { command: debug, purpose: 'stops in a debugger before the mistake' },
-    }),
+    formatBrief(
+      createRunDocument(run.run, {
+        additions: schedulePath === undefined ? [] : [createLiteralRow('schedule', schedulePath)],
+        next:
+          debug === null
+            ? { command: `dtest replay ${shellQuote(run.path)}`, purpose: 'repeats the shrunk run' }
+            : { command: debug, purpose: 'stops in a debugger before the mistake' },
+      }),
+    ),
   ].join('\n');
   const json = {
     schema: 2,

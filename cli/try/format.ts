@@ -4,7 +4,7 @@ import type { TryResult } from '../../commands/try/try-system.ts';
 import { findFirstError } from '../../core/cluster/log-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
 import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
-import { type Block, keep, layOut, spacing, weights } from '../../reports/brief/layout.ts';
+import { type Block, formatBrief, keep, spacing, weights } from '../../reports/brief/layout.ts';
 import {
   type NextStep,
   createListRow,
@@ -54,7 +54,7 @@ export function formatTryResult(tried: TryResult, output: TryOutput): string {
     createNextRow(chooseNextStep(tried, output)),
   ];
   const extraLines = output.verbose ? Infinity : linesPerCheck * Math.max(0, open.length - 2);
-  return `${formatHeadline(outcome, output.color)}\n${layOut(outcome, blocks, extraLines)}`;
+  return `${formatHeadline(outcome, output.color)}\n${formatBrief({ outcome, blocks, extraLines })}`;
 }
 
 function summarize({ valid, findings }: TryResult): Outcome {
@@ -87,13 +87,17 @@ function createCheckBlock(check: TryCheck): Block {
       return lines.map((each, at) => `${' '.repeat(at === 0 ? indent : 4)}${each}`);
     }),
   );
-  return { forms, weight: weights.evidence };
+  return { ...keep(forms[0] ?? []), forms, weight: weights.evidence };
 }
 
 /** The nodes of one system mostly log the same, so the first one is enough. */
 function createLogBlock(lines: readonly string[]): Block {
   const next = lines.findIndex((line, at) => at > 0 && !line.startsWith(' '));
-  return { forms: [lines, next < 0 ? lines : lines.slice(0, next), []], weight: weights.advice };
+  return {
+    ...keep(lines),
+    forms: [lines, next < 0 ? lines : lines.slice(0, next), []],
+    weight: weights.advice,
+  };
 }
 
 function describeTest({ system, world, nodes }: TryResult): string {

@@ -9,7 +9,7 @@ import { tries } from '../../core/testing/tries.ts';
 import { summarizeCells } from '../../reports/benchmark/cells.ts';
 import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
 import type { Comparison } from '../../core/run/comparison.ts';
-import { formatComparison } from '../../reports/comparison/text.ts';
+import { createComparisonDocument } from '../../reports/comparison/text.ts';
 import { formatMeasured } from '../../reports/format.ts';
 import { formatTextTable } from '../../reports/table.ts';
 import { sampleRun } from '../../reports/testing/sample-run.ts';
@@ -24,6 +24,7 @@ import { sampleBench } from './compare/testing/sample-bench.ts';
 import { encodeLatencies, measurePeriod } from './load/metrics/measurement.ts';
 import { evaluateObjective } from './run/objective.ts';
 import { upgradeBench } from './run/read-bench.ts';
+import { formatBrief } from '../../reports/brief/layout.ts';
 
 const timeoutMs = 2000;
 const durationMs = 4000;
@@ -222,7 +223,7 @@ describe('a percentile among the timeouts', () => {
 
 it('a system that refuses its slow requests is called faster only together with its errors', () => {
   const comparison = compareBench(createBench(withTail(300), withTail(-1)), 'p99>+10%');
-  const lines = formatComparison(comparison, { color: false, verbose: false }).split('\n');
+  const lines = formatBrief(createComparisonDocument(comparison, { color: false })).split('\n');
   const claims = lines.filter((line) => /faster|better/u.test(line));
   expect(claims.length).toBeGreaterThan(2);
   for (const line of claims) expect(line).toContain('more errors');

@@ -10,7 +10,6 @@ import { evaluateRun } from '../../runner/verdict/evaluate.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { renderCampaignJunit } from '../../reports/campaign/junit.ts';
-import { formatCampaign } from '../../reports/campaign/text.ts';
 import { createCampaignDirectory } from './campaign-directory.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import { campaign } from './campaign.ts';
@@ -25,6 +24,8 @@ import {
 import { merge } from './merge/merge.ts';
 import { createNamedChecker } from '../../workloads/checked-by.ts';
 import { nemeses } from '../../runner/testing/finished-run.ts';
+import { formatWhole } from '../../reports/document/verbose.ts';
+import { createCampaignDocument } from '../../reports/brief/campaign.ts';
 
 const store = createSuiteDirectory();
 
@@ -91,7 +92,7 @@ function expectInEveryOutput(summary: CampaignSummary, valid: string): void {
   const heading = new RegExp(`^\\W*${valid}`, 'iu');
   expect(summary).toMatchObject({ valid, exitCode });
   expect(JSON.parse(read('summary.json'))).toMatchObject({ valid, exitCode });
-  expect(formatCampaign(summary)).toMatch(heading);
+  expect(formatWhole(createCampaignDocument(summary))).toMatch(heading);
   expect(read('summary.md')).toMatch(heading);
   expect(read('summary.html')).toContain(`class="verdict ${valid}"`);
   expect(/<failure[^>]* type="(\w+)"/u.exec(renderCampaignJunit(summary))?.[1] ?? 'valid').toBe(

@@ -2,7 +2,6 @@ import { join, relative } from 'node:path';
 import { exitCodeAfterFailedWrite } from '../../core/verdict/exit-codes.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
-import { renderCampaignMarkdown } from '../../reports/campaign/markdown.ts';
 import { renderCampaignPage } from '../../reports/campaign/page.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';
@@ -13,6 +12,8 @@ import {
   tryWriteArtifacts,
 } from '../../results/run-directory.ts';
 import { addCausesOfBugs } from './bugs/examine-bugs.ts';
+import { formatMarkdown } from '../../reports/document/markdown.ts';
+import { createCampaignDocument } from '../../reports/brief/campaign.ts';
 
 /**
  * Writes the summary files to the campaign's directory, and adds a problem for each file that could
@@ -22,7 +23,7 @@ export async function writeSummary(given: CampaignSummary): Promise<CampaignSumm
   const summary = maskData(await addCausesOfBugs(given));
   const verdictErrors = await tryWriteArtifacts(summary, [jsonArtifact('summary.json', summary)]);
   const reportErrors = await tryWriteArtifacts(summary, [
-    { path: 'summary.md', content: renderCampaignMarkdown(summary) },
+    { path: 'summary.md', content: formatMarkdown(createCampaignDocument(summary)) },
     {
       path: 'summary.html',
       content: await renderCampaignPage(

@@ -5,7 +5,6 @@ import { maskData, maskError, maskSecrets } from '../../core/secrets/mask.ts';
 import { type System, getDefaultNodes } from '../../core/system/system.ts';
 import { mergeValidity } from '../../core/verdict/verdict.ts';
 import type { Exploration, ScenarioResult } from '../../core/run/exploration.ts';
-import { formatExploration } from '../../reports/exploration/text.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { tryWriteArtifacts } from '../../results/run-directory.ts';
@@ -45,6 +44,8 @@ import type { RequestList, Scenario } from './scenario.ts';
 import { Search } from './search.ts';
 import { assertRestorable } from './snapshot/snapshot.ts';
 import { Testbed } from './testbed.ts';
+import { createExplorationDocument } from '../../reports/brief/exploration.ts';
+import { formatVerbose } from '../../reports/document/verbose.ts';
 
 /** The options of `explore`: the flags of `dtest explore` in camel case, and progress callbacks. */
 export interface ExploreOptions extends ExploreFlags, ProgressOptions<string> {}
@@ -68,7 +69,8 @@ export async function explore<Role extends string = string, Fixture = undefined>
   });
   if (exploration.valid === 'valid') return exploration;
   const formatPin = createPinFormat(exploration);
-  const error = new Error(escapeOutput(formatExploration(exploration, { formatPin })));
+  const document = createExplorationDocument(exploration, formatPin);
+  const error = new Error(escapeOutput(formatVerbose(document, { width: Infinity })));
   // Test runners print the enumerable properties of an error.
   throw Object.defineProperty(error, 'exploration', { value: exploration });
 }

@@ -7,8 +7,8 @@ import { getCurrentProject } from '../shared/saved-data/project.ts';
 import type { Completed, Option } from '../../core/options/option.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { Exploration, ExplorationInputs } from '../../core/run/exploration.ts';
-import type { PinFormat } from '../../reports/exploration/text.ts';
 import { exploreOptions } from './options.ts';
+import type { PinFormat } from '../../reports/brief/exploration.ts';
 
 /** `file` is the file of the scenarios, if they came from one. */
 export function recordInputs(

@@ -4,12 +4,13 @@ import { getCurrentProject } from '../shared/saved-data/project.ts';
 import { containsPath } from '../../core/host/contains-path.ts';
 import type { Exploration } from '../../core/run/exploration.ts';
 import { renderExplorationJunit } from '../../reports/exploration/junit.ts';
-import { renderExplorationMarkdown } from '../../reports/exploration/markdown.ts';
 import { renderExplorationPage } from '../../reports/exploration/page.ts';
 import { resultKinds } from '../../results/kinds.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
 import { jsonArtifact, tryWriteArtifacts } from '../../results/run-directory.ts';
 import { createPinFormat, formatCommand } from './inputs.ts';
+import { createExplorationDocument } from '../../reports/brief/exploration.ts';
+import { formatMarkdown } from '../../reports/document/markdown.ts';
 
 const { marker } = resultKinds.exploration;
 
@@ -34,7 +35,7 @@ export async function writeReports(exploration: Exploration): Promise<readonly s
   const portable = toPortable(exploration);
   const formatPin = createPinFormat(exploration);
   return tryWriteArtifacts(exploration, [
-    { path: 'summary.md', content: renderExplorationMarkdown(portable, formatPin) },
+    { path: 'summary.md', content: formatMarkdown(createExplorationDocument(portable, formatPin)) },
     { path: 'report.html', content: await renderExplorationPage(portable, formatPin) },
   ]);
 }

@@ -4,12 +4,13 @@ import { execa } from 'execa';
 import { describe, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { reservePorts } from '../../worlds/local/ports.ts';
-import { formatSummary } from '../../reports/summary.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { type RunResult, type RunOptions, defineSystem, http, run } from '../../index.ts';
 import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
 import type { ScheduledFault } from '../../plan/fault-schedule.ts';
 import type { Behavior } from './testing/scripted-service.ts';
+import { formatWhole } from '../../reports/document/verbose.ts';
+import { createRunDocument } from '../../reports/brief/run.ts';
 
 const store = createSuiteDirectory();
 
@@ -73,7 +74,10 @@ describe.concurrent('a node that dtest did not stop', () => {
     expect(result.reason).toMatch(
       /^node crash: n2 exited with code 1 at .*: RangeError: slot 12 is before the snapshot$/,
     );
-    for (const text of [formatSummary(result.run), readReport(result, 'report.html')]) {
+    for (const text of [
+      formatWhole(createRunDocument(result.run)),
+      readReport(result, 'report.html'),
+    ]) {
       expect(text).toContain('at misbehave');
     }
   });
@@ -139,7 +143,7 @@ describe.concurrent('what a run exercised', () => {
     expect(Object.keys(exercised?.operations ?? {})).toEqual(['read', 'write']);
     expect(Object.keys(exercised?.nodes ?? {})).toEqual(['n1']);
     const reports = ['summary.md', 'report.html'].map((name) => readReport(result, name));
-    for (const report of [formatSummary(result.run), ...reports]) {
+    for (const report of [formatWhole(createRunDocument(result.run)), ...reports]) {
       const text = report.replaceAll('&#40;', '(').replaceAll('&#41;', ')').replaceAll(/\s+/g, ' ');
       expect(text).toContain('1 node restart');
       expect(text).toMatch(/n3 served no reads or writes \(.*not the primary/);

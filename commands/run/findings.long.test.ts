@@ -12,7 +12,8 @@ import { type RunOptions, campaign, run } from '../../index.ts';
 import { simulate } from '../shared/evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 import { renderCampaignJunit } from '../../reports/campaign/junit.ts';
-import { formatCampaign } from '../../reports/campaign/text.ts';
+import { formatWhole } from '../../reports/document/verbose.ts';
+import { createCampaignDocument } from '../../reports/brief/campaign.ts';
 
 const store = createSuiteDirectory();
 const cwd = join(store, 'program');
@@ -82,10 +83,12 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
       { reason: expect.stringContaining('fullRestart') as string, runs: 2 },
     ]);
     expect(summary.longestRecovery).toMatchObject({ combination: 0 });
-    expect(formatCampaign(summary)).toMatch(/^not tried [^]*whether [^]*^recovered /m);
+    expect(formatWhole(createCampaignDocument(summary))).toMatch(
+      /^not tried [^]*whether [^]*^recovered /m,
+    );
     for (const file of ['summary.md', 'summary.html'])
       expect(readFileSync(join(summary.path, file), 'utf8')).toMatch(
-        /whether the other replicas[^]*recovered /,
+        /whether the other replicas[^]*recovered\b/,
       );
   });
 

@@ -14,11 +14,12 @@ import {
   run,
   trySystem,
 } from '../../index.ts';
-import { formatSummary } from '../../reports/summary.ts';
 import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
 import type { ScheduledFault } from '../../plan/fault-schedule.ts';
 import { pause } from '../../nemesis/pause.ts';
 import { RunAborted } from '../shared/runs/saved-run.ts';
+import { formatWhole } from '../../reports/document/verbose.ts';
+import { createRunDocument } from '../../reports/brief/run.ts';
 
 const store = createSuiteDirectory();
 
@@ -125,7 +126,9 @@ describe.concurrent('each start', () => {
     });
     expect(result.valid, result.reason).toBe('valid');
     expect(result.warnings?.[0]?.summary).toMatch(/^n2 exited with code 1 .*refusing to start/);
-    expect(formatSummary(result.run)).toContain('| error: cannot join the cluster');
+    expect(formatWhole(createRunDocument(result.run))).toContain(
+      '| error: cannot join the cluster',
+    );
   });
 });
 
@@ -214,7 +217,7 @@ it('data that a client reports as gone makes the run invalid, and the rest is ke
   const result = await run(createOptions({ variables, faults, opsPerKey: 10 }));
   const { reason, path, dataPath = '' } = result;
   expect(reason).toMatch(/^data loss: .* on n1 reported that data is gone.*the volume is gone/);
-  expect(formatSummary(result.run)).toContain(`node data  ${dataPath}`);
+  expect(formatWhole(createRunDocument(result.run))).toContain(`node data  ${dataPath}`);
   expect(readdirSync(join(dataPath, 'n1')).sort()).toEqual(['start.txt', 'values.jsonl']);
   expect(containsPath(path, dataPath)).toBe(false);
   rmSync(dataPath, { recursive: true });

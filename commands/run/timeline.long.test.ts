@@ -7,10 +7,11 @@ import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import raft from '../../examples/go-raft/kv.system.ts';
 import { defineSystem, http, run, trySystem } from '../../index.ts';
-import { formatSummary } from '../../reports/summary.ts';
 import { TimelineRecorder } from '../shared/explain/timeline-recorder.ts';
 import { simulate } from '../shared/evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
+import { formatWhole } from '../../reports/document/verbose.ts';
+import { createRunDocument } from '../../reports/brief/run.ts';
 
 const root = join(import.meta.dirname, '../..');
 const example = join(root, 'examples/go-raft');
@@ -96,7 +97,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
     addSecret((await simulate(plan, { parts })).execution.facts.checksum as string);
     onTestFinished(forgetSecrets);
     const result = await run(options);
-    const summary = formatSummary(result.run);
+    const summary = formatWhole(createRunDocument(result.run));
     expect(summary).toMatch(
       /n1 lost power;[^]*? +- \/data\/[^]*✗.* n1 exited with code 2[^]*\ndebug +dtest replay \S+ --debug n1@/,
     );
@@ -135,7 +136,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
       nemesis: 'ambush:stall',
       rate: 100,
     });
-    expect(formatSummary(result.run)).toMatch(
+    expect(formatWhole(createRunDocument(result.run))).toMatch(
       /- n1 ×\d+: \S+main\.go:\d+ \(main\.\S+\)\s+waits\s+in\s+sync\.Mutex\.Lock/,
     );
   });

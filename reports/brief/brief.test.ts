@@ -5,10 +5,12 @@ import { invalidRun } from '../testing/invalid-run.ts';
 import { hostileRun } from '../testing/hostile-run.ts';
 import { sampleCampaign } from '../testing/sample-campaign.ts';
 import { sampleRun } from '../testing/sample-run.ts';
-import { chooseNextStep, formatBriefCampaign } from './campaign.ts';
+import { createCampaignDocument } from './campaign.ts';
 import { omitRepeats } from './repeats.ts';
 import { createUntriedRow } from './rows.ts';
-import { formatBriefRun } from './run.ts';
+import { createRunDocument } from './run.ts';
+import { formatBrief } from './layout.ts';
+import { chooseNextStep } from '../campaign/next-step.ts';
 
 const next = { command: 'dtest campaign', purpose: 'more runs' };
 const repeat = (text: string, length: number) => Array.from({ length }, (_, at) => `${text} ${at}`);
@@ -36,7 +38,7 @@ describe('a run', () => {
   it('that passes keeps its table and a warning within 12 lines', () => {
     const run = sampleRun({ ops: 2000, seconds: 30 });
     const results = { ...run.results, thresholds: [], exitCode: 0, warnings };
-    const lines = listLines(results, formatBriefRun({ ...run, results }, { next }));
+    const lines = listLines(results, formatBrief(createRunDocument({ ...run, results }, { next })));
     expect(lines.length).toBeLessThanOrEqual(12);
     expect(lines.join('\n')).toMatch(/^without faults .+\nunder faults /mu);
     expect(lines.join('\n')).toMatch(/^warning .*n2 exited 0/mu);
@@ -46,13 +48,13 @@ describe('a run', () => {
   it('that fails keeps the step that exposed the violation within 20 lines', () => {
     const run = invalidRun({ ops: 200, seconds: 10 });
     const results = { ...run.results, warnings };
-    const lines = listLines(results, formatBriefRun({ ...run, results }, { next }));
+    const lines = listLines(results, formatBrief(createRunDocument({ ...run, results }, { next })));
     expect(lines.length).toBeLessThanOrEqual(20);
     expect(lines.join('\n')).toMatch(/^✗ +\d+\. /mu);
   });
 
   it('shows the control characters of its values as text', () => {
-    expect(formatBriefRun(hostileRun('\u{1b}[2J\r'))).not.toMatch(/[^\P{Cc}\n]/u);
+    expect(formatBrief(createRunDocument(hostileRun('\u{1b}[2J\r')))).not.toMatch(/[^\P{Cc}\n]/u);
   });
 });
 
@@ -68,7 +70,9 @@ describe('a campaign', () => {
 
   it('lists every bug', () => {
     const bugs = repeat('cause', 15).map((title) => ({ ...bug!, title }));
-    expect(formatBriefCampaign({ ...sampleCampaign, bugs }).match(/cause \d+/gu)).toHaveLength(15);
+    expect(
+      formatBrief(createCampaignDocument({ ...sampleCampaign, bugs })).match(/cause \d+/gu),
+    ).toHaveLength(15);
   });
 
   it('counts all that it has excused in one row', () => {
@@ -79,7 +83,10 @@ describe('a campaign', () => {
       count: 2,
       excuse: at === 0 ? 'a disk was wiped' : 'a call failed',
     }));
-    const lines = listLines(passed, formatBriefCampaign({ ...passed, otherFindings }));
+    const lines = listLines(
+      passed,
+      formatBrief(createCampaignDocument({ ...passed, otherFindings })),
+    );
     expect(lines.length).toBeLessThanOrEqual(12);
     expect(lines).toContain(
       'allowed    50 problems that dtest does not count as a bug, most often because a call failed',

@@ -1,26 +1,40 @@
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { type BugSummary, isFailing } from '../../core/run/bug-summary.ts';
-import type { CampaignSummary, Group } from '../../core/run/campaign-summary.ts';
+import type { CampaignSummary, Example, Group } from '../../core/run/campaign-summary.ts';
 import { shorten } from '../../core/visible-text.ts';
 import {
   describeCount,
   findRememberCommand,
   labelBug,
+  listBugCommands,
   listBugFacts,
   statusLabels,
 } from '../campaign/bugs.ts';
 import { formatHints } from '../campaign/code-coverage.ts';
-import { labelGroup, listOtherGroups } from '../campaign/tables.ts';
-import { describeSubjects, listUnreached } from '../campaign/text.ts';
+import {
+  buildCampaignFaultTable,
+  buildCombinationTable,
+  formatSeedRange,
+  labelGroup,
+  listOtherGroups,
+} from '../campaign/tables.ts';
 import { listCampaignUntried } from '../campaign/untried.ts';
-import { count, formatRoughDuration, plural } from '../format.ts';
+import { count, plural } from '../format.ts';
 import { describeFaults } from '../overview.ts';
 import { formatBugAddress } from '../replay-command.ts';
 import { screenWidth } from '../wrap.ts';
-import { type Block, allowOmission, keep, layOut, spacing, weights } from './layout.ts';
+import {
+  type Block,
+  type Document,
+  abridge,
+  allowOmission,
+  detail,
+  keep,
+  spacing,
+  weights,
+} from './layout.ts';
 import { isRepeat, omitRepeats } from './repeats.ts';
 import {
-  type NextStep,
   createAllowedRow,
   createListRow,
   createLiteralRow,
@@ -30,58 +44,105 @@ import {
   fitText,
 } from './rows.ts';
 import { createReproductionBlocks } from './story.ts';
+import { chooseNextStep } from '../campaign/next-step.ts';
+import { describeWork, listScopeRows, listUnreached } from '../campaign/scope.ts';
+import { type Element, command, gap, list, path, row, table } from '../document/elements.ts';
 
 const maxBugs = 20;
+/** The HTML page has more. */
+const maxExamples = 3;
 const linesPerBug = 6;
 /** The report has the other facts about a bug. */
 const shownFacts = ['cause', 'where', 'symptom', 'rate'];
 
-/** Formats what follows the headline of a campaign. */
-export function formatBriefCampaign(summary: CampaignSummary): string {
-  const failing = summary.bugs.filter(isFailing);
+/** Creates the document of a campaign, which ends with the command that reproduces it. */
+export function createCampaignDocument(summary: CampaignSummary): Document {
+  const { bugs, unknowns, problems, endedEarly } = summary;
+  const failing = bugs.filter(isFailing);
   const shown = failing.slice(0, maxBugs);
   const {
     excused = [],
     doubt = [],
     warning = [],
   } = Object.groupBy(listOtherGroups(summary), ({ status }) => status);
-  const doubts = [...(summary.valid === 'valid' ? [] : summary.unknowns), ...doubt];
+  const doubts = [...(summary.valid === 'valid' ? [] : unknowns), ...doubt];
   const unreached = listUnreached(summary);
   const untried = [
     ...listCampaignUntried(summary),
     ...(unreached.length === 0 ? [] : [`${plural(unreached.length, 'state')} of the protocol`]),
   ];
   const hidden = failing.length - shown.length;
+  const resume = `dtest campaign --resume ${shellQuote(summary.path)}`;
   const blocks = [
     spacing,
-    ...shown.flatMap((bug) => [...listBugBlocks(bug, summary), spacing]),
-    createRow('bugs', hidden > 0 ? `${count(hidden)} more in the report` : '', weights.caveat),
-    createListRow(
-      'unknown',
-      doubts.map((group) => describeGroup(group, summary)),
-      weights.evidence,
+    detail(...bugs.map((bug, at) => createBugItem(bug, at, bugs)), gap),
+    ...abridge(
+      ...shown.flatMap((bug) => [...listBugBlocks(bug, summary), spacing]),
+      createRow('bugs', hidden > 0 ? `${count(hidden)} more in the report` : '', weights.caveat),
     ),
-    createListRow('warning', [...warning.map(labelGroup), ...formatHints(summary)], weights.advice),
-    createListRow('note', summary.problems, weights.advice),
-    createListRow('known', listKnownBugs(summary), weights.context),
-    createRow('tested', describeWork(summary), weights.context),
-    allowOmission(createRow('faults', describeFaults(summary.faults), weights.detail)),
-    createAllowedRow(excused),
-    createUntriedRow(untried, 2),
+    detail(
+      ...listGroupItems('inconclusive', unknowns, maxExamples, summary),
+      ...listGroupItems('other findings', listOtherGroups(summary), 1, summary),
+      ...listScopeRows(summary),
+    ),
+    ...abridge(
+      createListRow(
+        'unknown',
+        doubts.map((group) => describeGroup(group, summary)),
+        weights.evidence,
+      ),
+      createListRow(
+        'warning',
+        [...warning.map(labelGroup), ...formatHints(summary)],
+        weights.advice,
+      ),
+    ),
+    createListRow('note', problems, weights.advice),
+    ...abridge(
+      createListRow('known', listKnownBugs(summary), weights.context),
+      createRow('tested', describeWork(summary), weights.context),
+      allowOmission(createRow('faults', describeFaults(summary.faults), weights.detail)),
+      createAllowedRow(excused),
+      createUntriedRow(untried, 2),
+    ),
+    detail(
+      gap,
+      table(buildCombinationTable(summary)),
+      gap,
+      table(buildCampaignFaultTable(summary)),
+      gap,
+    ),
     createLiteralRow('report', `${summary.path}/summary.html`),
+    detail(
+      command('resume', endedEarly === null ? null : resume),
+      command('reproduce', summary.command),
+    ),
     createNextRow(chooseNextStep(summary)),
   ];
   const extraLines = shown
     .slice(1)
     .reduce((sum, bug) => sum + linesPerBug * (bug.reproduction ? 2 : 1), 0);
-  return layOut(summary, blocks, extraLines);
+  const subject = `campaign over ${formatSeedRange(summary)}`;
+  return { outcome: summary, subject, blocks, extraLines };
+}
+
+function formatBugTitle(bug: BugSummary, all: readonly BugSummary[]): string {
+  const prefix = all.some(({ status }) => status !== 'new') ? `${statusLabels[bug.status]}: ` : '';
+  return `${prefix}${labelBug(bug, all)}: ${describeCount(bug)}`;
+}
+
+function createBugItem(bug: BugSummary, at: number, all: readonly BugSummary[]): Element {
+  const elements = [
+    ...listBugFacts(bug).map((fact) => row(...fact)),
+    ...listBugCommands(bug).map((each) => command(...each)),
+  ];
+  return { kind: 'item', number: at + 1, text: formatBugTitle(bug, all), elements };
 }
 
 function listBugBlocks(bug: BugSummary, { bugs, reason }: CampaignSummary): Block[] {
-  const { example, status, title } = bug;
+  const { example, title } = bug;
   const failing = bugs.filter(isFailing);
-  const prefix = bugs.some((each) => each.status !== 'new') ? `${statusLabels[status]}: ` : '';
-  const heading = `${failing.indexOf(bug) + 1}. ${prefix}${labelBug(bug, bugs)}: ${describeCount(bug)}`;
+  const heading = `${failing.indexOf(bug) + 1}. ${formatBugTitle(bug, bugs)}`;
   const isInHeadline = failing.length === 1 && reason.includes(labelBug(bug, bugs));
   const seen = example && `in seed ${example.seed}: ${omitRepeats(example.reason, title)}`;
   const facts = listBugFacts(bug);
@@ -89,7 +150,7 @@ function listBugBlocks(bug: BugSummary, { bugs, reason }: CampaignSummary): Bloc
   const hasCause = (bug.experiment ?? bug.reproduction) !== undefined || bug.needs?.length === 0;
   const labels = hasCause ? shownFacts : [...shownFacts, 'faults'];
   // With one bug, the next command names its run.
-  const path = failing.length === 1 ? null : (example?.path ?? null);
+  const saved = failing.length === 1 ? null : (example?.path ?? null);
   return [
     keep(isInHeadline ? [] : fitText(heading, 2, screenWidth)),
     createRow('seen', seen ?? '', weights.evidence, 3),
@@ -97,10 +158,42 @@ function listBugBlocks(bug: BugSummary, { bugs, reason }: CampaignSummary): Bloc
     ...facts
       .filter(([label]) => labels.includes(label))
       .map(([label, text]) => allowOmission(createRow(label, text, weights.advice, 3))),
-    path === null
+    saved === null
       ? keep([])
-      : createLiteralRow('saved', formatBugAddress(path, example?.bugNumber)),
+      : createLiteralRow('saved', formatBugAddress(saved, example?.bugNumber)),
   ];
+}
+
+function listGroupItems(
+  title: string,
+  groups: readonly Group[],
+  limit: number,
+  summary: CampaignSummary,
+): Element[] {
+  const items = groups.map((group, at): Element => {
+    const examples = selectExamples(group.examples, limit).flatMap((example) => [
+      list([`seed ${example.seed}, ${plural(example.operations, 'operation')}: ${example.reason}`]),
+      command('reproduce', example.command),
+      path('saved', example.path),
+    ]);
+    const remember = group.outcome === 'unknown' ? findRememberCommand(summary, group.kind) : null;
+    const text = `${labelGroup(group)}: ${plural(group.count, 'run')}`;
+    return {
+      kind: 'item',
+      number: at + 1,
+      text,
+      elements: [...examples, command('remember', remember)],
+    };
+  });
+  return items.length === 0 ? [] : [{ kind: 'heading', text: title }, ...items, gap];
+}
+
+/** Selects the smallest examples, including a saved one if there is any. */
+function selectExamples(examples: readonly Example[], limit: number): readonly Example[] {
+  const smallest = examples.slice(0, limit);
+  const saved = examples.find(({ path }) => path !== null);
+  if (saved === undefined || smallest.some(({ path }) => path !== null)) return smallest;
+  return [...smallest.slice(0, -1), saved];
 }
 
 function describeGroup(group: Group, { reason }: CampaignSummary): string {
@@ -121,47 +214,4 @@ function listKnownBugs({ bugs }: CampaignSummary): string[] {
       const title = `${shorten(labelBug(bug, bugs), 200)}${note === undefined ? '' : ` (${note})`}`;
       return `${describeCount(bug)}: ${title}${isNotable ? `; rate: ${rate}` : ''}`;
     });
-}
-
-function describeWork(summary: CampaignSummary): string {
-  const { done, operations, virtualMs, elapsedMs } = summary;
-  const all = plural(operations.ok + operations.fail + operations.info, 'operation');
-  const virtual = virtualMs === 0 ? '' : ` (${formatRoughDuration(virtualMs)} of simulated time)`;
-  return `${describeSubjects(summary)}: ${plural(done, 'run')} with ${all} in ${formatRoughDuration(elapsedMs)}${virtual}`;
-}
-
-/** Chooses the command that a user most likely wants after a campaign. */
-export function chooseNextStep(summary: CampaignSummary): NextStep | undefined {
-  const { valid, bugs, unknowns, path, endedEarly, reachedTimeLimit } = summary;
-  const failing = bugs.filter(isFailing);
-  const example = failing.find((bug) => bug.example !== undefined)?.example;
-  if (example !== undefined) {
-    const bug = failing.length === 1 ? 'the bug' : 'the first bug';
-    if (example.path === null) return { command: example.command, purpose: `repeats ${bug}` };
-    const command = `dtest replay ${formatBugAddress(example.path, example.bugNumber)}`;
-    return { command, purpose: `shows ${bug}, or confirms a fix` };
-  }
-  if (endedEarly !== null && (reachedTimeLimit !== true || summary.done < summary.total))
-    return {
-      command: `dtest campaign --resume ${shellQuote(path)}`,
-      purpose: 'runs the other seeds',
-    };
-  const [doubt] = valid === 'valid' ? [] : unknowns;
-  const remember = doubt && findRememberCommand(summary, doubt.kind);
-  if (remember !== undefined)
-    return { command: remember, purpose: 'accepts this as a known bug, if it is one' };
-  const [run] = doubt?.examples ?? [];
-  if (run !== undefined) return { command: run.command, purpose: `shows seed ${run.seed}` };
-  return proposeFurtherSeeds(summary);
-}
-
-function proposeFurtherSeeds({ command, seeds, shard }: CampaignSummary): NextStep | undefined {
-  const range = /^(?<first>\d+)\.\.(?<last>\d+)$/u.exec(seeds)?.groups;
-  // A saved command may end with a comment.
-  if (range === undefined || shard !== undefined || command.includes(' # ')) return undefined;
-  const last = Number(range.last);
-  const further = `--seeds ${last + 1}..${2 * last - Number(range.first) + 1}`;
-  const flag = `--seeds ${seeds}`;
-  if (!command.includes(flag)) return undefined;
-  return { command: command.replace(flag, further), purpose: 'tries other seeds' };
 }

@@ -1,13 +1,26 @@
 import type { Exploration, Failure, ScenarioResult } from '../../core/run/exploration.ts';
-import { formatFinding, formatNotCompared } from '../exploration/comparison.ts';
+import {
+  formatFinding,
+  formatNotCompared,
+  gridLegend,
+  tabulatePairs,
+} from '../exploration/comparison.ts';
 import { getExplorationOutcome } from '../exploration/outcome.ts';
-import { formatLeftOut } from '../exploration/steps.ts';
-import type { PinFormat } from '../exploration/text.ts';
+import { countCases, formatLeftOut } from '../exploration/steps.ts';
 import { conflictMark, tabulateFailure } from '../exploration/trace-table.ts';
-import { formatRoughDuration, plural } from '../format.ts';
+import { count, duration, formatRoughDuration, plural } from '../format.ts';
 import { formatTextTable } from '../table.ts';
 import { labelWidth, screenWidth } from '../wrap.ts';
-import { type Block, allowOmission, keep, layOut, spacing, weights } from './layout.ts';
+import {
+  type Block,
+  type Document,
+  abridge,
+  allowOmission,
+  detail,
+  keep,
+  spacing,
+  weights,
+} from './layout.ts';
 import { isRepeat } from './repeats.ts';
 import {
   type NextStep,
@@ -17,17 +30,28 @@ import {
   createRow,
   createUntriedRow,
 } from './rows.ts';
+import { oneLine } from '../markup/one-line.ts';
+import { hasIndex, tabulateIndex } from '../exploration/causes.ts';
+import { type Element, command, gap, list, row, table } from '../document/elements.ts';
 
+/** Returns the line that runs only one case of a scenario: a command, or the options of `explore`. */
+export type PinFormat = (pin: string, scenario: string) => string;
+
+/** Of later findings, only the HTML report has the statements. */
+const maxTraces = 3;
 /** The numbers of statements that the table of a failure may have. */
 const tableSizes = [9, 8, 7, 5, 3];
 
-/** Formats what follows the headline of an exploration: its first failure, and a count of the rest. `command` runs it again. */
-export function formatBriefExploration(
+/**
+ * Creates the document of an exploration. The brief form has its first failure and a count of the rest,
+ * and the others have a verdict for each scenario. `again` is the command that runs it again.
+ */
+export function createExplorationDocument(
   exploration: Exploration,
   formatPin: PinFormat,
-  command: string,
-): string {
-  const { scenarios, valid, path } = exploration;
+  again = 'dtest explore',
+): Document {
+  const { system, scenarios, valid, path } = exploration;
   const outcome = getExplorationOutcome(exploration);
   const deciding = scenarios.find((scenario) => scenario.valid === valid);
   const [failure] = valid === 'valid' ? [] : (deciding?.failures ?? []);
@@ -46,18 +70,85 @@ export function formatBriefExploration(
   const pin = failure && deciding && failure.pin !== '' && formatPin(failure.pin, deciding.name);
   const repeat: NextStep = pin
     ? { command: pin, purpose: 'repeats only this case' }
-    : { command, purpose: 'once you have fixed that' };
-  const afterPass = { command: `${command} --pairs`, purpose: 'also tries two faults in a row' };
-  return layOut(outcome, [
-    spacing,
-    ...(failure === undefined ? [] : listFailureBlocks(failure, outcome.reason)),
-    createListRow('also', others, weights.context),
-    createListRow('warning', warnings, weights.context),
-    createRow('tested', describeWork(scenarios), weights.context, 1),
-    createUntriedRow([...new Set(scenarios.flatMap(listUntried))], valid === 'valid' ? 3 : 1),
+    : { command: again, purpose: 'once you have fixed that' };
+  const afterPass = { command: `${again} --pairs`, purpose: 'also tries two faults in a row' };
+  const whole = scenarios.flatMap((scenario, at) => [
+    ...(at === 0 ? [] : [gap]),
+    ...listScenarioElements(scenario, formatPin, scenarios.length > 1),
+  ]);
+  const blocks = [
+    detail(...whole),
+    ...abridge(
+      spacing,
+      ...(failure === undefined ? [] : listFailureBlocks(failure, outcome.reason)),
+      createListRow('also', others, weights.context),
+      createListRow('warning', warnings, weights.context),
+      createRow('tested', describeWork(scenarios), weights.context, 1),
+      createUntriedRow([...new Set(scenarios.flatMap(listUntried))], valid === 'valid' ? 3 : 1),
+    ),
     createLiteralRow('report', `${path}/report.html`),
     createNextRow(valid === 'valid' ? afterPass : repeat),
-  ]);
+  ];
+  return { outcome, subject: `explore ${system}`, blocks };
+}
+
+/** Lists the verdict of one scenario with its evidence. */
+export function listScenarioElements(
+  scenario: ScenarioResult,
+  formatPin: PinFormat,
+  isNamed = false,
+): Element[] {
+  const { name, valid, reason, failures, comparison } = scenario;
+  const isIndexed = hasIndex(scenario);
+  const text = `${name}: ${reason}`;
+  return [
+    { kind: 'heading', valid, text: isNamed ? text : reason, only: 'terminal' },
+    { kind: 'heading', valid, text, only: 'markdown' },
+    gap,
+    ...(isIndexed ? [table(tabulateIndex(failures), { wraps: false }), gap] : []),
+    ...failures.flatMap((failure, at): Element[] => [
+      { kind: 'heading', text: at === 0 && !isIndexed ? '' : `${at + 1}. ${failure.message}` },
+      gap,
+      ...listFailureElements(failure, at),
+      command('pin', failure.pin === '' ? null : formatPin(failure.pin, name)),
+      gap,
+    ]),
+    ...(comparison?.parts[0]
+      ? [table(tabulatePairs(comparison), { wraps: false }), list([gridLegend]), gap]
+      : []),
+    ...listFactRows(scenario),
+  ];
+}
+
+function listFailureElements({ steps, log, doubt = '', finding }: Failure, at: number): Element[] {
+  const hasTrace = finding === undefined || at < maxTraces;
+  return [
+    ...(hasTrace ? [table(tabulateFailure(steps), { wraps: false }), gap] : []),
+    { kind: 'preformatted', lines: finding === undefined ? [] : formatFinding(finding, 110) },
+    gap,
+    { kind: 'preformatted', lines: log.slice(0, 8).map((line) => `  ${oneLine(line, 200)}`) },
+    gap,
+    list([doubt]),
+    gap,
+  ];
+}
+
+/** Lists what ran, what was left out and the warnings. */
+function listFactRows(scenario: ScenarioResult): Element[] {
+  const { cases, warnings, comparison, elapsedMs } = scenario;
+  const counts = (['passed', 'failed', 'inconclusive', 'not-reached'] as const)
+    .map((result) => [countCases(scenario, result), result.replace('-', ' ')] as const)
+    .filter(([number, result]) => number > 0 || result !== 'inconclusive')
+    .map(([number, result]) => `${count(number)} ${result}`);
+  return [
+    row('cases', `${count(cases.length)} ran in ${duration(elapsedMs)}: ${counts.join(', ')}`),
+    row('left out', formatLeftOut(scenario) ?? 'none'),
+    row('unchecked', comparison && formatNotCompared(comparison)),
+    ...(comparison?.findings ?? []).map(({ finding, message }) =>
+      row(`${finding?.level}`, message),
+    ),
+    ...warnings.map((warning) => row('warning', warning)),
+  ];
 }
 
 function listFailureBlocks(failure: Failure, headline: string): Block[] {
@@ -69,7 +160,7 @@ function listFailureBlocks(failure: Failure, headline: string): Block[] {
   const logged = log.find((line) => !isRepeat(line, headline)) ?? '';
   return [
     createRow('seen', isRepeat(message, headline) ? '' : message, weights.caveat),
-    { forms: tables.map(addLegend), weight: weights.advice },
+    ...abridge({ forms: tables.map(addLegend), weight: weights.advice }),
     spacing,
     keep(rows),
     allowOmission(createRow('log', logged, weights.advice, 1)),

@@ -1,13 +1,26 @@
-// The terminal answers four questions: what is the verdict, why, what was not tested, and what comes
-// next. Each command lists what it could say, and this file keeps that within one screen.
+// A result has one document, which lists all that could be said about it. Each block has its content, from
+// which `verbose.ts` and `markdown.ts` render, and the shorter forms of it that the terminal shows by default.
+// Those answer four questions within one screen: what is the verdict, why, what was not tested, and what
+// comes next.
 import { type Outcome, getStatus } from '../../core/verdict/exit-codes.ts';
 import { formatHeadline } from '../headline.ts';
+import { type Element, type Lines, gap } from '../document/elements.ts';
 
-export type Lines = readonly string[];
+export interface Document {
+  readonly outcome: Outcome;
+  /** What was tested, for the heading in Markdown. Default: the reason of the outcome. */
+  readonly subject?: string;
+  /** Replaces the verdict in that heading, if a pass says nothing about what was found. */
+  readonly passEmoji?: string;
+  readonly blocks: readonly Block[];
+  /** Makes room in the brief form, as for further bugs. Default: 0. */
+  readonly extraLines?: number;
+}
 
-/** A part of a summary. */
+/** A part of a document. */
 export interface Block {
-  /** Ways to print it, the longest first. If the last one is empty, the block can be left out. */
+  readonly elements: readonly Element[];
+  /** Its brief forms, the longest first. If the last one is empty, the block can be left out. */
   readonly forms: readonly Lines[];
   /** One of `weights`. */
   readonly weight: number;
@@ -27,11 +40,21 @@ export const weights = {
 export const maxPassingLines = 12;
 export const maxFailingLines = 20;
 
-export const spacing: Block = { forms: [[''], []], weight: weights.spacing };
+export const spacing: Block = { elements: [gap], forms: [[''], []], weight: weights.spacing };
 
-/** Creates a block that is always printed whole. */
+/** Creates a block of lines that are always printed whole. */
 export function keep(lines: Lines): Block {
-  return { forms: [lines], weight: Infinity };
+  return { elements: [{ kind: 'preformatted', lines }], forms: [lines], weight: Infinity };
+}
+
+/** Creates a block that the brief form leaves out. */
+export function detail(...elements: readonly Element[]): Block {
+  return { elements, forms: [], weight: weights.detail };
+}
+
+/** Creates blocks for the brief form, which stand for what a detail has in full. */
+export function abridge(...blocks: readonly Omit<Block, 'elements'>[]): Block[] {
+  return blocks.map((block) => ({ ...block, elements: [] }));
 }
 
 /** Lets a block be left out. */
@@ -39,8 +62,8 @@ export function allowOmission(block: Block): Block {
   return { ...block, forms: [...block.forms, []] };
 }
 
-/** Formats what follows the headline of an outcome. `extraLines` makes room for further bugs. */
-export function layOut(outcome: Outcome, blocks: readonly Block[], extraLines = 0): string {
+/** Formats what follows the headline, within one screen. */
+export function formatBrief({ outcome, blocks, extraLines = 0 }: Document): string {
   const limit = getStatus(outcome) === 'valid' ? maxPassingLines : maxFailingLines;
   const room = limit + extraLines - formatHeadline(outcome, false).split('\n').length;
   const chosen = blocks.map(({ forms, weight }) => ({ forms: [...forms], weight }));

@@ -3,7 +3,8 @@ import { shorten } from '../../core/visible-text.ts';
 import { count, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { labelWidth, screenWidth, wrapText } from '../wrap.ts';
-import { type Block, type Lines, allowOmission, keep, weights } from './layout.ts';
+import { type Block, keep, weights } from './layout.ts';
+import { type Lines, path, row } from '../document/elements.ts';
 
 const textWidth = screenWidth - labelWidth;
 const maxTextLength = 1000;
@@ -22,17 +23,19 @@ export function fitText(text: string, maxLines: number, width = textWidth): Line
 /** Creates a row that can be cut to one line. It has no lines if the text is empty. */
 export function createRow(label: string, text: string, weight: number, maxLines = 2): Block {
   if (text === '') return keep([]);
-  return { forms: [maxLines, 1].map((limit) => addLabel(label, fitText(text, limit))), weight };
+  const forms = [maxLines, 1].map((limit) => addLabel(label, fitText(text, limit)));
+  return { elements: [row(label, text)], forms, weight };
 }
 
 /** Creates a row that is printed whole or not at all, because half of a piece of advice is of no use. */
 export function createNote(label: string, text: string, weight: number): Block {
-  return { forms: [text === '' ? [] : addLabel(label, fitText(text, 4)), []], weight };
+  const lines = text === '' ? [] : addLabel(label, fitText(text, 4));
+  return { elements: [row(label, text)], forms: [lines, []], weight };
 }
 
-/** Creates a row with a path or a command. It is never wrapped or cut, so that it can be copied. */
+/** Creates a row with a path. It is never wrapped or cut, so that it can be copied. */
 export function createLiteralRow(label: string, text: string): Block {
-  return keep(addLabel(label, [oneLine(text, 4000)]));
+  return { ...keep(addLabel(label, [oneLine(text, 4000)])), elements: [path(label, text)] };
 }
 
 /** The one command with which a summary ends. */
@@ -46,15 +49,16 @@ export function formatNextStep({ command, purpose }: NextStep): string {
   return `${'next'.padEnd(labelWidth)}${oneLine(command, 4000)}   # ${purpose}`;
 }
 
+/** The other forms list all commands instead. */
 export function createNextRow(step: NextStep | undefined): Block {
-  return keep(step === undefined ? [] : [formatNextStep(step)]);
+  return { ...keep(step === undefined ? [] : [formatNextStep(step)]), elements: [] };
 }
 
 /** Lists what was not tested, from phrases such as `replication (the cluster has a single node)`. */
 export function createUntriedRow(phrases: readonly string[], maxLines: number): Block {
   if (phrases.length === 0) return keep([]);
   const forms = [maxLines, 1].map((limit) => addLabel('not tried', fitPhrases(phrases, limit)));
-  return { forms, weight: weights.context };
+  return { elements: [row('not tried', phrases.join('; '))], forms, weight: weights.context };
 }
 
 /** Leaves out the reasons in parentheses and then whole phrases, each from the end, until the rest fits. */
@@ -100,10 +104,9 @@ export function createListRow(label: string, messages: readonly string[], weight
   });
   const [first = '', ...others] = messages;
   const prefix = others.length === 0 ? '' : `(1 of ${count(messages.length)}) `;
-  return { forms: [...forms, createRow(label, prefix + first, weight, 1).forms[0] ?? []], weight };
-}
-
-/** Creates a row that is left out first if there is no room. */
-export function createDetailRow(label: string, text: string): Block {
-  return allowOmission(createRow(label, text, weights.detail, 1));
+  return {
+    elements: messages.map((message) => row(label, message)),
+    forms: [...forms, createRow(label, prefix + first, weight, 1).forms[0] ?? []],
+    weight,
+  };
 }

@@ -6,9 +6,10 @@ import type { ExplainedStep, Explanation } from '../explanation/explanation.ts';
 import { formatSteps } from '../explanation/text.ts';
 import { plural } from '../format.ts';
 import { screenWidth } from '../wrap.ts';
-import { type Block, type Lines, weights } from './layout.ts';
+import { type Block, abridge, weights } from './layout.ts';
 import { isRepeat, omitRepeats } from './repeats.ts';
 import { createNote, createRow } from './rows.ts';
+import type { Lines } from '../document/elements.ts';
 
 /** The rest of a screen belongs to the headline, the cause and the next command. */
 const maxStepLines = 10;
@@ -18,7 +19,8 @@ const maxStepLength = 200;
 const maxQuoteLength = 100;
 
 /** Creates the block of steps. `headline` is what the reader has already been told. */
-export function createStepBlock({ steps }: Explanation, headline: string): Block {
+export function createStepBlock(explanation: Explanation, headline: string): Block {
+  const { steps } = explanation;
   const told = steps.filter(fitsTerminal);
   const shortened = told.map((step) => shortenStep(step, headline));
   const ranked = rankSteps(shortened);
@@ -30,7 +32,11 @@ export function createStepBlock({ steps }: Explanation, headline: string): Block
     return [...formatSteps(shown, screenWidth), ...rest];
   });
   const fitting = forms.filter(({ length }) => length <= maxStepLines);
-  return { forms: fitting.length > 0 ? fitting : forms.slice(-1), weight: weights.evidence };
+  return {
+    elements: [{ kind: 'explanation', explanation }],
+    forms: fitting.length > 0 ? fitting : forms.slice(-1),
+    weight: weights.evidence,
+  };
 }
 
 /** The messages between nodes and the tables of their states need more room than a terminal has. */
@@ -52,7 +58,7 @@ export function createReproductionBlocks(reproduction: Reproduction | undefined)
     );
   });
   return [
-    { forms, weight: weights.evidence },
+    { elements: [{ kind: 'list', items: requests }], forms, weight: weights.evidence },
     createRow('note', adviseDeclaration(reproduction), weights.evidence),
   ];
 }
@@ -98,7 +104,7 @@ function selectLogLines(lines: Lines, limit: number): Lines {
   return lines.slice(Math.max(0, from), Math.max(0, from) + limit);
 }
 
-/** Creates the rows with the cause of a violation, and the notes that the reader can act on. */
+/** Creates the rows with the cause of a violation, and the notes that the reader can act on. The block of steps has them in full. */
 export function createNoteBlocks(explanation: Explanation, headline: string): Block[] {
   const { reproduction, mainNotes = [] } = explanation;
   const lead = reproduction === undefined ? explanation.lead : undefined;
@@ -106,12 +112,12 @@ export function createNoteBlocks(explanation: Explanation, headline: string): Bl
   const [call] = lead?.stacks ?? [];
   const frames = call?.stack.slice(0, 3).join(' ← ') ?? '';
   const place = call === undefined ? '' : `${call.title}${frames && `, in ${frames}`}`;
-  return [
+  return abridge(
     ...createReproductionBlocks(reproduction),
     createNote('cause', experiment, weights.evidence),
     createNote('where', place, weights.advice),
     ...mainNotes
       .filter((note) => !isRepeat(note, headline))
       .map((note) => createNote('note', note, weights.advice)),
-  ];
+  );
 }

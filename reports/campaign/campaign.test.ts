@@ -5,10 +5,15 @@ import { sampleCampaign } from '../testing/sample-campaign.ts';
 import { parseTags, unescaped } from '../testing/tags.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { renderCampaignJunit } from './junit.ts';
-import { renderCampaignMarkdown } from './markdown.ts';
 import { renderCampaignPage } from './page.ts';
-import { formatCampaign } from './text.ts';
 import { createUnexplainedBug } from '../../diagnosis/bugs/run-bugs.ts';
+import { formatWhole } from '../document/verbose.ts';
+import { formatMarkdown } from '../document/markdown.ts';
+import { createCampaignDocument } from '../brief/campaign.ts';
+
+const formatCampaign = (summary: CampaignSummary) => formatWhole(createCampaignDocument(summary));
+const renderCampaignMarkdown = (summary: CampaignSummary) =>
+  formatMarkdown(createCampaignDocument(summary));
 
 const bug = sampleCampaign.bugs[0]!;
 

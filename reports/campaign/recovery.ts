@@ -16,13 +16,9 @@ export function describeLongestRecovery({
   return describeRecovery(longestRecovery, `, with seed ${seed}${system}`);
 }
 
-export function formatRecoverySentences(summary: CampaignSummary): string[] {
-  const recovery = describeLongestRecovery(summary);
-  return recovery === '' ? [] : [`The cluster recovered ${recovery}.`];
-}
-
 /** Returns `null` if no run has recovered from faults. */
 export function renderRecoverySection(summary: CampaignSummary): Markup | null {
-  const list = renderList(formatRecoverySentences(summary));
+  const recovery = describeLongestRecovery(summary);
+  const list = renderList(recovery === '' ? [] : [`The cluster recovered ${recovery}.`]);
   return list && renderSection('recovery', 'Recovery', list);
 }

@@ -1,64 +1,94 @@
 import { formatStartTime } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { shorten } from '../../core/visible-text.ts';
-import { formatTextTable } from '../table.ts';
-import type { Comparison } from '../../core/run/comparison.ts';
-import { listOtherHeadlines } from './headlines.ts';
+import type { ComparedMetric, Comparison, GateOutcome } from '../../core/run/comparison.ts';
+import { chooseTone, listOtherHeadlines } from './headlines.ts';
 import { describeConfidence, markGate } from './format.ts';
-import { buildChangeTable, buildRankingTable } from './tables.ts';
+import { buildChangeTable, buildGateTable, buildRankingTable } from './tables.ts';
+import { verdictStyles } from '../verdict-marks.ts';
+import { type Block, type Document, abridge, detail, keep } from '../brief/layout.ts';
+import { type Element, type Lines, gap, list, table } from '../document/elements.ts';
+import { formatElements } from '../document/verbose.ts';
 
-export interface TextOptions {
+export interface ComparisonStyle {
   readonly color: boolean;
-  /** Whether to print more than fits on one screen. */
-  readonly verbose: boolean;
   /** Leaves out the comparison's reason, because the headline has it. Default: false. */
   readonly omitsReason?: boolean;
 }
 
-/** The number of rows, and of notes of one kind, that the short output shows. */
+/** The number of rows, and of notes of one kind, that the brief form shows. */
 const maxBriefRows = 8;
 const maxBriefNotes = 4;
 
-/** Formats the answer for the terminal: the summary, the ranking and the gates. */
-function formatConclusion(comparison: Comparison, options: TextOptions): string {
-  const reason = options.omitsReason === true ? [] : [comparison.reason];
-  return joinParagraphs([
-    [...reason, ...listOtherHeadlines(comparison)].map((line) => oneLine(line, 500)),
-    [formatTextTable(buildRankingTable(comparison), options)],
-    comparison.gates.flatMap((gate) => [
-      `gate  ${oneLine(gate.text, 100)}  ${markGate(gate).text}`,
-      ...limitLines(gate.reasons, options).map((each) => `        ${oneLine(each, 300)}`),
-    ]),
-  ]);
+/** Creates the document of a comparison: conclusion, table, warnings and method. */
+export function createComparisonDocument(comparison: Comparison, style: ComparisonStyle): Document {
+  const { reason, things, rows, gates, warnings, basis } = comparison;
+  const show = (...elements: readonly Element[]): Block => ({
+    ...keep(formatElements(elements, style)),
+    elements,
+  });
+  const changes = listChangeTables(comparison);
+  const notes = warnings.map((each) => `note: ${each}`);
+  const sides = things.map(
+    (each, at) => `${at === 0 ? 'baseline' : 'against '}  ${formatResult(each)}`,
+  );
+  const blocks = [
+    show(
+      { ...list(style.omitsReason === true ? [] : [reason]), only: 'terminal' },
+      list(listOtherHeadlines(comparison)),
+      gap,
+      table(buildRankingTable(comparison)),
+      gap,
+    ),
+    detail(
+      {
+        kind: 'preformatted',
+        lines: gates.flatMap((gate) => formatGate(gate, gate.reasons)),
+        only: 'terminal',
+      },
+      { ...table(buildGateTable(comparison, 3)), only: 'markdown' },
+    ),
+    ...abridge(keep(gates.flatMap((gate) => formatGate(gate, limitLines(gate.reasons))))),
+    show(gap, { kind: 'preformatted', lines: sides }, gap),
+    rows.length <= maxBriefRows ? show(...changes) : detail(...changes),
+    detail(list(notes), gap, list([basis, describeConfidence(comparison)])),
+    ...abridge(
+      show(list(limitLines(notes)), gap, list(['--verbose prints every cell and the method.'])),
+    ),
+  ];
+  // Without gates, a comparison of valid results passes whatever it finds.
+  const passEmoji = verdictStyles[chooseTone(comparison)].emoji;
+  return { outcome: comparison, passEmoji, blocks, extraLines: Infinity };
 }
 
-/** Formats a comparison for the terminal: conclusion, table, warnings and method. */
-export function formatComparison(comparison: Comparison, options: TextOptions): string {
-  const { things, rows, warnings, basis } = comparison;
-  const { verbose } = options;
-  const fitsTable = verbose || rows.length <= maxBriefRows;
-  const notes = limitLines(warnings, options);
-  return joinParagraphs([
-    [formatConclusion(comparison, options)],
-    things.map((each, at) => `${at === 0 ? 'baseline' : 'against '}  ${formatResult(each)}`),
-    fitsTable ? [formatTextTable(buildChangeTable(comparison), options)] : [],
-    notes.map((each) => `note: ${oneLine(each, 500)}`),
-    verbose
-      ? [oneLine(basis, 1000), describeConfidence(comparison)]
-      : ['--verbose prints every cell and the method.'],
-  ]);
+/** In Markdown the significant differences come first, so that they are not cut off. */
+function listChangeTables(comparison: Comparison): Element[] {
+  const { significant = [], others = [] } = Object.groupBy(comparison.rows, ({ verdict }) =>
+    verdict === 'better' || verdict === 'worse' ? 'significant' : 'others',
+  );
+  const tabulate = (rows: readonly ComparedMetric[]): Element =>
+    table(buildChangeTable({ ...comparison, rows }));
+  const whole = tabulate(comparison.rows);
+  if (significant.length === 0 || others.length === 0) return [whole, gap];
+  const text = `${others.length} without a significant difference`;
+  return [
+    { ...whole, only: 'terminal' },
+    { ...tabulate(significant), only: 'markdown' },
+    { kind: 'fold', text, elements: [tabulate(others)], only: 'markdown' },
+    gap,
+  ];
 }
 
-/** Shortens a list of notes, unless the output is verbose. */
-function limitLines(lines: readonly string[], { verbose }: TextOptions): readonly string[] {
-  if (verbose || lines.length <= maxBriefNotes) return lines;
+function formatGate(gate: GateOutcome, reasons: Lines): Lines {
+  return [
+    `gate  ${oneLine(gate.text, 100)}  ${markGate(gate).text}`,
+    ...reasons.map((each) => `        ${oneLine(each, 300)}`),
+  ];
+}
+
+function limitLines(lines: Lines): Lines {
+  if (lines.length <= maxBriefNotes) return lines;
   return [...lines.slice(0, maxBriefNotes - 1), `…and ${lines.length - maxBriefNotes + 1} more`];
-}
-
-/** Joins groups of lines with blank lines, and omits empty groups. */
-export function joinParagraphs(paragraphs: readonly (readonly string[])[]): string {
-  const texts = paragraphs.map((lines) => lines.join('\n'));
-  return texts.filter((text) => text !== '').join('\n\n');
 }
 
 function formatResult(result: Comparison['things'][number]): string {

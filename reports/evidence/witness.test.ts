@@ -12,9 +12,10 @@ import { formatExplanation } from '../explanation/text.ts';
 import { junit } from '../junit.ts';
 import { markdown } from '../markdown.ts';
 import { parseTimeline } from '../messages/timeline-log.ts';
-import { formatSummary } from '../summary.ts';
 import { sampleRun } from '../testing/sample-run.ts';
 import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
+import { formatWhole } from '../document/verbose.ts';
+import { createRunDocument } from '../brief/run.ts';
 
 const declarations = new Map(Object.entries(nemeses));
 const formatWitness = (run: Run): string =>
@@ -192,7 +193,7 @@ it('the terminal names a further violation once', () => {
   const findings = [lost.summary, summary].map(
     (text) => ({ kind: 'anomaly', status: 'violation', cause: text, summary: text }) as const,
   );
-  const text = formatSummary({ ...run, results: { ...run.results, findings } });
+  const text = formatWhole(createRunDocument({ ...run, results: { ...run.results, findings } }));
   expect(text.split(summary)).toHaveLength(2);
 });
 

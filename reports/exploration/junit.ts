@@ -1,8 +1,9 @@
 import { formatClassName, junitDocument } from '../junit-document.ts';
 import type { Exploration } from '../../core/run/exploration.ts';
-import { type PinFormat, formatScenario } from './text.ts';
 import type { Outcome } from '../../core/verdict/exit-codes.ts';
 import { getExplorationOutcome } from './outcome.ts';
+import { type PinFormat, listScenarioElements } from '../brief/exploration.ts';
+import { formatElements } from '../document/verbose.ts';
 
 /** Renders `junit.xml` with one test case per scenario. An unknown verdict must not pass CI. */
 export function renderExplorationJunit(
@@ -21,7 +22,9 @@ export function renderExplorationJunit(
     properties: { command },
     cases: scenarios.map((scenario) => {
       const { name, valid, reason } = scenario;
-      const text = formatScenario(scenario, { formatPin });
+      const text = formatElements(listScenarioElements(scenario, formatPin), {
+        width: Infinity,
+      }).join('\n');
       const problem = { kind: 'failure', type: valid, message: reason, text } as const;
       return {
         name,

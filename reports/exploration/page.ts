@@ -17,8 +17,8 @@ import type {
   Step,
 } from '../../core/run/exploration.ts';
 import { countCases, countLeftOut, formatLeftOut } from './steps.ts';
-import type { PinFormat } from './text.ts';
 import { tabulateFailure, tabulateSteps } from './trace-table.ts';
+import type { PinFormat } from '../brief/exploration.ts';
 
 const maxCases = 5000;
 

@@ -1,59 +1,19 @@
-import { benchToSide } from '../../../commands/bench/compare/bench-side.ts';
 import type { Bench } from '../../../core/run/bench.ts';
 import { describeCellById } from '../../../reports/benchmark/cell-labels.ts';
-import { summarizeCells } from '../../../reports/benchmark/cells.ts';
-import { buildCostTable } from '../../../reports/benchmark/costs.ts';
-import { buildBenchTable } from '../../../reports/benchmark/metrics-table.ts';
 import type { Comparison } from '../../../core/run/comparison.ts';
 import { buildComparisonCases } from '../../../reports/comparison/junit.ts';
-import { renderComparisonDetails } from '../../../reports/comparison/markdown.ts';
 import { plural } from '../../../reports/format.ts';
 import { type JunitCase, junitDocument } from '../../../reports/junit-document.ts';
-import { cell as plain, fenced } from '../../../reports/markup/markdown-text.ts';
-import { formatMarkdownTable } from '../../../reports/table.ts';
 import type { Notice } from './github.ts';
 import { buildComparisonNotices } from './notices.ts';
-import { describePublishedPorts, listRoundFindings } from '../../../reports/benchmark/notes.ts';
+import { listRoundFindings } from '../../../reports/benchmark/notes.ts';
 import type { Outcome } from '../../../core/verdict/exit-codes.ts';
-import { formatMarkdownHeading } from '../../../reports/headline.ts';
 
 /** The input for a benchmark's CI reports. */
 export interface BenchReport {
   readonly bench: Bench;
   readonly path: string;
   readonly comparison: Comparison | null;
-}
-
-/** The maximum number of cells in a pull request comment. */
-const maxCells = 60;
-
-/** Renders a benchmark as a Markdown summary for CI. */
-export function renderBenchMarkdown(
-  { bench, path, comparison }: BenchReport,
-  outcome: Outcome,
-): string {
-  const side = benchToSide(bench, { label: bench.name, path, named: true });
-  const rest = side.cells.length - maxCells;
-  const notes = [
-    describePublishedPorts(bench) ?? [],
-    ...side.cells.map(({ label, caveats }) => caveats.map((caveat) => `${label}: ${caveat}`)),
-  ]
-    .flat()
-    .filter((note) => comparison?.warnings.includes(note) !== true);
-  const measured = summarizeCells(bench).slice(0, maxCells);
-  const parts = [
-    formatMarkdownHeading(outcome, `${plain(bench.name)}, ${plural(bench.rounds.length, 'round')}`),
-    plain(outcome.reason, 2000),
-    comparison === null ? '' : renderComparisonDetails(comparison),
-    formatMarkdownTable(buildBenchTable(measured)),
-    formatMarkdownTable(buildCostTable(measured)),
-    rest > 0 ? `…and ${plural(rest, 'more cell')}` : '',
-    [...listRoundFindings(bench), ...notes.slice(0, 20)]
-      .map((each) => `- ${plain(each, 500)}`)
-      .join('\n'),
-    fenced(bench.command),
-  ];
-  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
 /**

@@ -13,11 +13,11 @@ import type { CampaignSummary } from '../../../core/run/campaign-summary.ts';
 import type { Comparison } from '../../../core/run/comparison.ts';
 import { isFailedGate, markGate } from '../../../reports/comparison/format.ts';
 import type { Exploration } from '../../../core/run/exploration.ts';
-import type { PinFormat } from '../../../reports/exploration/text.ts';
 import { formatMeasured } from '../../../reports/format.ts';
 import { historyFile } from '../../../results/run-directory.ts';
 import type { Notice } from './github.ts';
 import { findViolationLine } from './violation-line.ts';
+import type { PinFormat } from '../../../reports/brief/exploration.ts';
 
 const levels = { invalid: 'error', unknown: 'warning', valid: 'notice' } as const;
 

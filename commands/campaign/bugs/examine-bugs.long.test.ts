@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { type CampaignOptions, campaign, replay, shrink } from '../../../index.ts';
-import { formatBriefCampaign } from '../../../reports/brief/campaign.ts';
+import { createCampaignDocument } from '../../../reports/brief/campaign.ts';
 import { smallCampaign } from '../testing/small-campaign.ts';
+import { formatBrief } from '../../../reports/brief/layout.ts';
 
 const store = createSuiteDirectory();
 const read = (path: string | null | undefined, file: string): string =>
@@ -28,7 +29,7 @@ describe('a new bug of a campaign', () => {
     const [bug] = summary.bugs;
     expect(bug).toMatchObject({ experiment });
     const sentence = 'fault that triggers the failure came at';
-    expect(formatBriefCampaign(summary)).toContain(sentence);
+    expect(formatBrief(createCampaignDocument(summary))).toContain(sentence);
     expect(read(summary.path, 'summary.html')).toMatch(/href="#bug-1"[^]*<article id="bug-1"/);
     const report = read(bug?.example?.path, 'report.html');
     expect(report.indexOf(sentence)).toBeGreaterThan(0);

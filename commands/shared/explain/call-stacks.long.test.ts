@@ -4,8 +4,9 @@ import { expect, it } from 'vitest';
 import { isInstalled } from '../../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { defineSystem, run, tcp } from '../../../index.ts';
-import { formatSummary } from '../../../reports/summary.ts';
 import { whyMachineUnsupported } from '../../../worlds/simulator/native/support.ts';
+import { formatWhole } from '../../../reports/document/verbose.ts';
+import { createRunDocument } from '../../../reports/brief/run.ts';
 
 const store = createSuiteDirectory();
 
@@ -24,7 +25,7 @@ it.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc') || !isInstalled
     });
     const nemesis = [{ fault: 'disk:sync-error', at: '300ms', for: '1s' }];
     const result = await run({ system, world: 'sim', nemesis, time: '2s', rate: 40, store });
-    expect(formatSummary(result.run)).toMatch(
+    expect(formatWhole(createRunDocument(result.run))).toMatch(
       /fdatasync of \/data\/log failed with EIO:\n +serve \(\S+snapshot-store\.c:\d+\)\n +main \(/,
     );
   },
