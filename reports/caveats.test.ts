@@ -7,7 +7,7 @@ import { listCaveats } from './caveats.ts';
 import { verdictSection } from './page/sections.ts';
 import { sampleRun } from './testing/sample-run.ts';
 import { formatWhole } from './document/verbose.ts';
-import { createRunDocument } from './brief/run.ts';
+import { createRunDocument } from './run-document.ts';
 
 const sample = sampleRun({ ops: 200, seconds: 30 });
 const faults = [...sample.history.events()].filter(isFaultEvent);

@@ -19,7 +19,7 @@ import { formatGeography } from '../core/cluster/geography.ts';
 import { formatFindingLines } from './findings.ts';
 import type { Outcome } from '../core/verdict/exit-codes.ts';
 import { formatElements } from './document/verbose.ts';
-import { listPeriodElements } from './brief/run.ts';
+import { listPeriodElements } from './run-document.ts';
 
 /**
  * Renders `junit.xml` for CI: one suite for the run, with a case for each verdict and threshold.

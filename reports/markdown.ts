@@ -1,5 +1,5 @@
 import type { Reporter } from '../core/run/reporter.ts';
-import { createRunDocument } from './brief/run.ts';
+import { createRunDocument } from './run-document.ts';
 import { formatMarkdown } from './document/markdown.ts';
 
 /** Renders `summary.md`, for CI job summaries and pull request comments. */

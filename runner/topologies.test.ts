@@ -15,7 +15,7 @@ import {
   createStore,
 } from './testing/scripted-cluster.ts';
 import { formatWhole } from '../reports/document/verbose.ts';
-import { createRunDocument } from '../reports/brief/run.ts';
+import { createRunDocument } from '../reports/run-document.ts';
 
 const toStatus = (node: string, reported: unknown) => parseLeadership(node, reported, String);
 

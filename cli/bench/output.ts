@@ -6,8 +6,8 @@ import { plural } from '../../reports/format.ts';
 import { renderBenchJunit, buildBenchNotices } from '../shared/ci/bench-report.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
-import { createBenchDocument } from './brief-text.ts';
-import { formatBrief } from '../../reports/brief/layout.ts';
+import { createBenchDocument } from './document.ts';
+import { formatBrief } from '../../reports/document/blocks.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
 

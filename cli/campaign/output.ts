@@ -1,9 +1,9 @@
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
-import { createCampaignDocument } from '../../reports/brief/campaign.ts';
+import { createCampaignDocument } from '../../reports/campaign/document.ts';
 import { renderCampaignJunit } from '../../reports/campaign/junit.ts';
 import { buildCampaignNotices } from '../shared/ci/notices.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
-import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatBrief } from '../../reports/document/blocks.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
 

@@ -4,12 +4,12 @@ import {
 } from '../../commands/bench/compare/command/compare.ts';
 import { renderComparisonJunit } from '../../reports/comparison/junit.ts';
 import { renderComparisonPage } from '../../reports/comparison/page.ts';
-import { createComparisonDocument } from '../../reports/comparison/text.ts';
+import { createComparisonDocument } from '../../reports/comparison/document.ts';
 import { buildComparisonNotices } from '../shared/ci/notices.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
-import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatBrief } from '../../reports/document/blocks.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
 

@@ -3,7 +3,7 @@ import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { createPinFormat, formatCommand } from '../../commands/explore/inputs.ts';
 import { toPortable } from '../../commands/explore/save.ts';
 import type { Exploration } from '../../core/run/exploration.ts';
-import { createExplorationDocument } from '../../reports/brief/exploration.ts';
+import { createExplorationDocument } from '../../reports/exploration/document.ts';
 import { renderExplorationJunit } from '../../reports/exploration/junit.ts';
 import { buildExplorationNotices } from '../shared/ci/notices.ts';
 import { wantsColor } from '../shared/color.ts';
@@ -13,7 +13,7 @@ import { withProgress } from '../shared/with-progress.ts';
 import { getExplorationOutcome } from '../../reports/exploration/outcome.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
-import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatBrief } from '../../reports/document/blocks.ts';
 
 /** Runs an exploration with its progress, and returns its outcome. */
 export async function showExploration(

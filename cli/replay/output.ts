@@ -9,16 +9,16 @@ import {
   formatBrief,
   spacing,
   weights,
-} from '../../reports/brief/layout.ts';
-import { isRepeat } from '../../reports/brief/repeats.ts';
+} from '../../reports/document/blocks.ts';
+import { isRepeat } from '../../reports/document/repeats.ts';
 import {
   type NextStep,
   createListRow,
   createLiteralRow,
   createNextRow,
   createRow,
-} from '../../reports/brief/rows.ts';
-import { createRunDocument } from '../../reports/brief/run.ts';
+} from '../../reports/document/rows.ts';
+import { createRunDocument } from '../../reports/run-document.ts';
 import { formatPath } from '../shared/project.ts';
 import { plural } from '../../reports/format.ts';
 import { buildCases } from '../../reports/junit.ts';

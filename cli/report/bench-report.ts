@@ -8,9 +8,9 @@ import { wantsColor } from '../shared/color.ts';
 import { compareSubjects, renderReport } from '../../commands/bench/run/render.ts';
 import { benchToSide } from '../../commands/bench/compare/bench-side.ts';
 import { formatHeadline } from '../../reports/headline.ts';
-import { createBenchDocument } from '../bench/brief-text.ts';
+import { createBenchDocument } from '../bench/document.ts';
 import { getBenchOutcome } from '../bench/output.ts';
-import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatBrief } from '../../reports/document/blocks.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
 
 /** Regenerates the report of a saved benchmark from its measurements. */

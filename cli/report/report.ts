@@ -27,7 +27,7 @@ import { createExplorationOutcome } from '../explore/output.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { readExploration } from '../../commands/explore/read-exploration.ts';
 import { formatWhole } from '../../reports/document/verbose.ts';
-import { createRunDocument } from '../../reports/brief/run.ts';
+import { createRunDocument } from '../../reports/run-document.ts';
 
 export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;

@@ -8,7 +8,7 @@ import { whyNotSimulatedByCommand } from '../../plan/worlds/compatibility.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { Run } from '../../core/run/run.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
-import type { NextStep } from '../../reports/brief/rows.ts';
+import type { NextStep } from '../../reports/document/rows.ts';
 import { formatReplayCommand } from '../../reports/replay-command.ts';
 import { getProgramName } from '../shared/program-name.ts';
 

@@ -1,7 +1,7 @@
 import type { Run } from '../../core/run/run.ts';
-import { type Document, formatBrief, keep, weights } from '../../reports/brief/layout.ts';
-import { type NextStep, createListRow } from '../../reports/brief/rows.ts';
-import { createRunDocument } from '../../reports/brief/run.ts';
+import { type Document, formatBrief, keep, weights } from '../../reports/document/blocks.ts';
+import { type NextStep, createListRow } from '../../reports/document/rows.ts';
+import { createRunDocument } from '../../reports/run-document.ts';
 import { renderRunJunit } from '../../reports/junit.ts';
 import { createNodeNamer, withNodeNames } from '../../reports/node-names.ts';
 import { runNotices } from '../shared/ci/notices.ts';

@@ -6,8 +6,8 @@ import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { plural } from '../../reports/format.ts';
 import { summarizeExperiment } from '../../reports/explanation/lead.ts';
-import { createLiteralRow } from '../../reports/brief/rows.ts';
-import { createRunDocument } from '../../reports/brief/run.ts';
+import { createLiteralRow } from '../../reports/document/rows.ts';
+import { createRunDocument } from '../../reports/run-document.ts';
 import { formatDebugCommand } from '../../reports/debug-command.ts';
 import { formatHeadline } from '../../reports/headline.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
@@ -17,7 +17,7 @@ import type { CommandOutcome } from '../shared/outcome.ts';
 import { describeRun } from '../shared/progress-line.ts';
 import { formatChangesTable } from './changes-table.ts';
 import { formatOperationsTable } from './operations-table.ts';
-import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatBrief } from '../../reports/document/blocks.ts';
 
 /** Formats the result of shrinking a run or a history. */
 export function outputShrink(shrunk: ShrunkRun | ShrunkHistory): CommandOutcome {

@@ -4,7 +4,7 @@ import type { TryResult } from '../../commands/try/try-system.ts';
 import { findFirstError } from '../../core/cluster/log-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
 import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
-import { type Block, formatBrief, keep, spacing, weights } from '../../reports/brief/layout.ts';
+import { type Block, formatBrief, keep, spacing, weights } from '../../reports/document/blocks.ts';
 import {
   type NextStep,
   createListRow,
@@ -12,7 +12,7 @@ import {
   createRow,
   createUntriedRow,
   fitText,
-} from '../../reports/brief/rows.ts';
+} from '../../reports/document/rows.ts';
 import { count, plural } from '../../reports/format.ts';
 import { formatHeadline } from '../../reports/headline.ts';
 import { screenWidth } from '../../reports/wrap.ts';

@@ -9,7 +9,7 @@ import { tries } from '../../core/testing/tries.ts';
 import { summarizeCells } from '../../reports/benchmark/cells.ts';
 import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
 import type { Comparison } from '../../core/run/comparison.ts';
-import { createComparisonDocument } from '../../reports/comparison/text.ts';
+import { createComparisonDocument } from '../../reports/comparison/document.ts';
 import { formatMeasured } from '../../reports/format.ts';
 import { formatTextTable } from '../../reports/table.ts';
 import { sampleRun } from '../../reports/testing/sample-run.ts';
@@ -24,7 +24,7 @@ import { sampleBench } from './compare/testing/sample-bench.ts';
 import { encodeLatencies, measurePeriod } from './load/metrics/measurement.ts';
 import { evaluateObjective } from './run/objective.ts';
 import { upgradeBench } from './run/read-bench.ts';
-import { formatBrief } from '../../reports/brief/layout.ts';
+import { formatBrief } from '../../reports/document/blocks.ts';
 
 const timeoutMs = 2000;
 const durationMs = 4000;

@@ -25,7 +25,7 @@ import { merge } from './merge/merge.ts';
 import { createNamedChecker } from '../../workloads/checked-by.ts';
 import { nemeses } from '../../runner/testing/finished-run.ts';
 import { formatWhole } from '../../reports/document/verbose.ts';
-import { createCampaignDocument } from '../../reports/brief/campaign.ts';
+import { createCampaignDocument } from '../../reports/campaign/document.ts';
 
 const store = createSuiteDirectory();
 

@@ -13,7 +13,7 @@ import {
 } from '../../results/run-directory.ts';
 import { addCausesOfBugs } from './bugs/examine-bugs.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
-import { createCampaignDocument } from '../../reports/brief/campaign.ts';
+import { createCampaignDocument } from '../../reports/campaign/document.ts';
 
 /**
  * Writes the summary files to the campaign's directory, and adds a problem for each file that could

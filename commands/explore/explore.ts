@@ -44,7 +44,7 @@ import type { RequestList, Scenario } from './scenario.ts';
 import { Search } from './search.ts';
 import { assertRestorable } from './snapshot/snapshot.ts';
 import { Testbed } from './testbed.ts';
-import { createExplorationDocument } from '../../reports/brief/exploration.ts';
+import { createExplorationDocument } from '../../reports/exploration/document.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
 
 /** The options of `explore`: the flags of `dtest explore` in camel case, and progress callbacks. */

@@ -8,7 +8,7 @@ import type { Completed, Option } from '../../core/options/option.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { Exploration, ExplorationInputs } from '../../core/run/exploration.ts';
 import { exploreOptions } from './options.ts';
-import type { PinFormat } from '../../reports/brief/exploration.ts';
+import type { PinFormat } from '../../reports/exploration/document.ts';
 
 /** `file` is the file of the scenarios, if they came from one. */
 export function recordInputs(

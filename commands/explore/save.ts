@@ -9,7 +9,7 @@ import { resultKinds } from '../../results/kinds.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
 import { jsonArtifact, tryWriteArtifacts } from '../../results/run-directory.ts';
 import { createPinFormat, formatCommand } from './inputs.ts';
-import { createExplorationDocument } from '../../reports/brief/exploration.ts';
+import { createExplorationDocument } from '../../reports/exploration/document.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
 
 const { marker } = resultKinds.exploration;

@@ -10,7 +10,7 @@ import { type RecordedResult, runWithoutReports } from '../testing/run-without-r
 import type { ScheduledFault } from '../../plan/fault-schedule.ts';
 import type { Behavior } from './testing/scripted-service.ts';
 import { formatWhole } from '../../reports/document/verbose.ts';
-import { createRunDocument } from '../../reports/brief/run.ts';
+import { createRunDocument } from '../../reports/run-document.ts';
 
 const store = createSuiteDirectory();
 

@@ -13,7 +13,7 @@ import { simulate } from '../shared/evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 import { renderCampaignJunit } from '../../reports/campaign/junit.ts';
 import { formatWhole } from '../../reports/document/verbose.ts';
-import { createCampaignDocument } from '../../reports/brief/campaign.ts';
+import { createCampaignDocument } from '../../reports/campaign/document.ts';
 
 const store = createSuiteDirectory();
 const cwd = join(store, 'program');

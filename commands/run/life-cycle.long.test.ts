@@ -19,7 +19,7 @@ import type { ScheduledFault } from '../../plan/fault-schedule.ts';
 import { pause } from '../../nemesis/pause.ts';
 import { RunAborted } from '../shared/runs/saved-run.ts';
 import { formatWhole } from '../../reports/document/verbose.ts';
-import { createRunDocument } from '../../reports/brief/run.ts';
+import { createRunDocument } from '../../reports/run-document.ts';
 
 const store = createSuiteDirectory();
 

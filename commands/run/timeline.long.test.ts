@@ -11,7 +11,7 @@ import { TimelineRecorder } from '../shared/explain/timeline-recorder.ts';
 import { simulate } from '../shared/evaluate/simulate.ts';
 import { createRunRequest } from './run.ts';
 import { formatWhole } from '../../reports/document/verbose.ts';
-import { createRunDocument } from '../../reports/brief/run.ts';
+import { createRunDocument } from '../../reports/run-document.ts';
 
 const root = join(import.meta.dirname, '../..');
 const example = join(root, 'examples/go-raft');

@@ -9,7 +9,7 @@ import { renderCampaignPage } from './page.ts';
 import { createUnexplainedBug } from '../../diagnosis/bugs/run-bugs.ts';
 import { formatWhole } from '../document/verbose.ts';
 import { formatMarkdown } from '../document/markdown.ts';
-import { createCampaignDocument } from '../brief/campaign.ts';
+import { createCampaignDocument } from './document.ts';
 
 const formatCampaign = (summary: CampaignSummary) => formatWhole(createCampaignDocument(summary));
 const renderCampaignMarkdown = (summary: CampaignSummary) =>

@@ -3,7 +3,7 @@ import { isFailing } from '../../core/run/bug-summary.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { findRememberCommand } from './bugs.ts';
 import { formatBugAddress } from '../replay-command.ts';
-import type { NextStep } from '../brief/rows.ts';
+import type { NextStep } from '../document/rows.ts';
 
 /** Chooses the command that a user most likely wants after a campaign. */
 export function chooseNextStep(summary: CampaignSummary): NextStep | undefined {

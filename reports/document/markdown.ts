@@ -1,6 +1,6 @@
 // Renders a document for CI job summaries and pull request comments.
 import { type Outcome, exitCodes } from '../../core/verdict/exit-codes.ts';
-import type { Document } from '../brief/layout.ts';
+import type { Document } from './blocks.ts';
 import { formatExplanationMarkdown } from '../explanation/text.ts';
 import { plural } from '../format.ts';
 import { formatMarkdownHeading } from '../headline.ts';

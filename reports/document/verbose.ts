@@ -1,6 +1,6 @@
 // Renders all of a document for the terminal.
 import { formatExplanation } from '../explanation/text.ts';
-import type { Document } from '../brief/layout.ts';
+import type { Document } from './blocks.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { formatTextTable } from '../table.ts';
 import { formatVerdictWord } from '../verdict-marks.ts';

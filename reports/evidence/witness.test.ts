@@ -15,7 +15,7 @@ import { parseTimeline } from '../messages/timeline-log.ts';
 import { sampleRun } from '../testing/sample-run.ts';
 import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 import { formatWhole } from '../document/verbose.ts';
-import { createRunDocument } from '../brief/run.ts';
+import { createRunDocument } from '../run-document.ts';
 
 const declarations = new Map(Object.entries(nemeses));
 const formatWitness = (run: Run): string =>

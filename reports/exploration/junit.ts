@@ -2,7 +2,7 @@ import { formatClassName, junitDocument } from '../junit-document.ts';
 import type { Exploration } from '../../core/run/exploration.ts';
 import type { Outcome } from '../../core/verdict/exit-codes.ts';
 import { getExplorationOutcome } from './outcome.ts';
-import { type PinFormat, listScenarioElements } from '../brief/exploration.ts';
+import { type PinFormat, listScenarioElements } from './document.ts';
 import { formatElements } from '../document/verbose.ts';
 
 /** Renders `junit.xml` with one test case per scenario. An unknown verdict must not pass CI. */

@@ -18,7 +18,7 @@ import type {
 } from '../../core/run/exploration.ts';
 import { countCases, countLeftOut, formatLeftOut } from './steps.ts';
 import { tabulateFailure, tabulateSteps } from './trace-table.ts';
-import type { PinFormat } from '../brief/exploration.ts';
+import type { PinFormat } from './document.ts';
 
 const maxCases = 5000;
 

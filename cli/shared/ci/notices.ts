@@ -17,7 +17,7 @@ import { formatMeasured } from '../../../reports/format.ts';
 import { historyFile } from '../../../results/run-directory.ts';
 import type { Notice } from './github.ts';
 import { findViolationLine } from './violation-line.ts';
-import type { PinFormat } from '../../../reports/brief/exploration.ts';
+import type { PinFormat } from '../../../reports/exploration/document.ts';
 
 const levels = { invalid: 'error', unknown: 'warning', valid: 'notice' } as const;
 

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { type CampaignOptions, campaign, replay, shrink } from '../../../index.ts';
-import { createCampaignDocument } from '../../../reports/brief/campaign.ts';
+import { createCampaignDocument } from '../../../reports/campaign/document.ts';
 import { smallCampaign } from '../testing/small-campaign.ts';
-import { formatBrief } from '../../../reports/brief/layout.ts';
+import { formatBrief } from '../../../reports/document/blocks.ts';
 
 const store = createSuiteDirectory();
 const read = (path: string | null | undefined, file: string): string =>

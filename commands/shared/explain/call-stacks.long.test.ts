@@ -6,7 +6,7 @@ import { createSuiteDirectory } from '../../../core/testing/temporary-directory.
 import { defineSystem, run, tcp } from '../../../index.ts';
 import { whyMachineUnsupported } from '../../../worlds/simulator/native/support.ts';
 import { formatWhole } from '../../../reports/document/verbose.ts';
-import { createRunDocument } from '../../../reports/brief/run.ts';
+import { createRunDocument } from '../../../reports/run-document.ts';
 
 const store = createSuiteDirectory();
 

@@ -1,10 +1,10 @@
-import type { Run, ThresholdResult } from '../../core/run/run.ts';
-import type { Outcome } from '../../core/verdict/exit-codes.ts';
-import { formatShrinkCommand, listCaveats } from '../caveats.ts';
-import { getExplanation } from '../explanation/explain.ts';
-import { listOtherFindings } from '../findings.ts';
-import { formatMeasured, formatMissedThreshold } from '../format.ts';
-import { withNodeNames } from '../node-names.ts';
+import type { Run, ThresholdResult } from '../core/run/run.ts';
+import type { Outcome } from '../core/verdict/exit-codes.ts';
+import { formatShrinkCommand, listCaveats } from './caveats.ts';
+import { getExplanation } from './explanation/explain.ts';
+import { listOtherFindings } from './findings.ts';
+import { formatMeasured, formatMissedThreshold } from './format.ts';
+import { withNodeNames } from './node-names.ts';
 import {
   describeFaults,
   describeTest,
@@ -12,16 +12,16 @@ import {
   listDoubts,
   listOverview,
   listUntried,
-} from '../overview.ts';
-import { plantedBugNote } from '../planted-bug.ts';
+} from './overview.ts';
+import { plantedBugNote } from './planted-bug.ts';
 import {
   buildFaultTable,
   buildLatencyTable,
   buildPeriodTable,
   buildThresholdTable,
   explainPeriods,
-} from '../run-tables.ts';
-import { type Notice, listWarnings } from '../warnings.ts';
+} from './run-tables.ts';
+import { type Notice, listWarnings } from './warnings.ts';
 import {
   type Block,
   type Document,
@@ -31,8 +31,8 @@ import {
   keep,
   spacing,
   weights,
-} from './layout.ts';
-import { isRepeat } from './repeats.ts';
+} from './document/blocks.ts';
+import { isRepeat } from './document/repeats.ts';
 import {
   type NextStep,
   createAllowedRow,
@@ -41,16 +41,16 @@ import {
   createNextRow,
   createRow,
   createUntriedRow,
-} from './rows.ts';
-import { createNoteBlocks, createStepBlock } from './story.ts';
-import { explainMetricRows } from '../outcomes.ts';
-import { formatReplayCommand } from '../replay-command.ts';
-import { formatDebugCommand } from '../debug-command.ts';
-import { needsTimeline } from '../../diagnosis/focus.ts';
-import { type Element, command, gap, list, path, row, table } from '../document/elements.ts';
-import { formatElements } from '../document/verbose.ts';
-import type { Explanation } from '../explanation/explanation.ts';
-import { worldTraits } from '../../core/cluster/world-traits.ts';
+} from './document/rows.ts';
+import { createNoteBlocks, createStepBlock } from './document/story.ts';
+import { explainMetricRows } from './outcomes.ts';
+import { formatReplayCommand } from './replay-command.ts';
+import { formatDebugCommand } from './debug-command.ts';
+import { needsTimeline } from '../diagnosis/focus.ts';
+import { type Element, command, gap, list, path, row, table } from './document/elements.ts';
+import { formatElements } from './document/verbose.ts';
+import type { Explanation } from './explanation/explanation.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 
 export interface RunDocumentOptions {
   /** What the headline says. Default: the verdict of the run. */

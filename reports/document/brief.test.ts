@@ -5,11 +5,11 @@ import { invalidRun } from '../testing/invalid-run.ts';
 import { hostileRun } from '../testing/hostile-run.ts';
 import { sampleCampaign } from '../testing/sample-campaign.ts';
 import { sampleRun } from '../testing/sample-run.ts';
-import { createCampaignDocument } from './campaign.ts';
+import { createCampaignDocument } from '../campaign/document.ts';
 import { omitRepeats } from './repeats.ts';
 import { createUntriedRow } from './rows.ts';
-import { createRunDocument } from './run.ts';
-import { formatBrief } from './layout.ts';
+import { createRunDocument } from '../run-document.ts';
+import { formatBrief } from './blocks.ts';
 import { chooseNextStep } from '../campaign/next-step.ts';
 
 const next = { command: 'dtest campaign', purpose: 'more runs' };

@@ -6,7 +6,7 @@ import { chooseTone, listOtherHeadlines } from './headlines.ts';
 import { describeConfidence, markGate } from './format.ts';
 import { buildChangeTable, buildGateTable, buildRankingTable } from './tables.ts';
 import { verdictStyles } from '../verdict-marks.ts';
-import { type Block, type Document, abridge, detail, keep } from '../brief/layout.ts';
+import { type Block, type Document, abridge, detail, keep } from '../document/blocks.ts';
 import { type Element, type Lines, gap, list, table } from '../document/elements.ts';
 import { formatElements } from '../document/verbose.ts';
 

@@ -6,7 +6,7 @@ import type { ExplainedStep, Explanation } from '../explanation/explanation.ts';
 import { formatSteps } from '../explanation/text.ts';
 import { plural } from '../format.ts';
 import { screenWidth } from '../wrap.ts';
-import { type Block, abridge, weights } from './layout.ts';
+import { type Block, abridge, weights } from './blocks.ts';
 import { isRepeat, omitRepeats } from './repeats.ts';
 import { createNote, createRow } from './rows.ts';
 import type { Lines } from '../document/elements.ts';

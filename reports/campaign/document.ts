@@ -32,8 +32,8 @@ import {
   keep,
   spacing,
   weights,
-} from './layout.ts';
-import { isRepeat, omitRepeats } from './repeats.ts';
+} from '../document/blocks.ts';
+import { isRepeat, omitRepeats } from '../document/repeats.ts';
 import {
   createAllowedRow,
   createListRow,
@@ -42,8 +42,8 @@ import {
   createRow,
   createUntriedRow,
   fitText,
-} from './rows.ts';
-import { createReproductionBlocks } from './story.ts';
+} from '../document/rows.ts';
+import { createReproductionBlocks } from '../document/story.ts';
 import { chooseNextStep } from '../campaign/next-step.ts';
 import { describeWork, listScopeRows, listUnreached } from '../campaign/scope.ts';
 import { type Element, command, gap, list, path, row, table } from '../document/elements.ts';

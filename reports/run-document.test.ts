@@ -8,7 +8,7 @@ import { hostileRun } from './testing/hostile-run.ts';
 import { invalidRun } from './testing/invalid-run.ts';
 import { sampleRun } from './testing/sample-run.ts';
 import { formatWhole } from './document/verbose.ts';
-import { createRunDocument } from './brief/run.ts';
+import { createRunDocument } from './run-document.ts';
 
 describe('the terminal summary', () => {
   it('starts with the verdict and ends with the command', () => {

@@ -5,8 +5,8 @@ import { compareSubjects } from '../../commands/bench/run/render.ts';
 import type { Bench, BenchRound } from '../../core/run/bench.ts';
 import { buildBenchCharts } from '../../reports/benchmark/charts.ts';
 import { formatHeadline } from '../../reports/headline.ts';
-import { createBenchDocument } from './brief-text.ts';
-import { formatBrief } from '../../reports/brief/layout.ts';
+import { createBenchDocument } from './document.ts';
+import { formatBrief } from '../../reports/document/blocks.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
 
 function print(bench: Bench, { isBrief = false } = {}): string {

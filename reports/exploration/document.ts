@@ -20,8 +20,8 @@ import {
   keep,
   spacing,
   weights,
-} from './layout.ts';
-import { isRepeat } from './repeats.ts';
+} from '../document/blocks.ts';
+import { isRepeat } from '../document/repeats.ts';
 import {
   type NextStep,
   createListRow,
@@ -29,7 +29,7 @@ import {
   createNextRow,
   createRow,
   createUntriedRow,
-} from './rows.ts';
+} from '../document/rows.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { hasIndex, tabulateIndex } from '../exploration/causes.ts';
 import { type Element, command, gap, list, row, table } from '../document/elements.ts';

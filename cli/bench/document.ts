@@ -22,8 +22,8 @@ import {
   keep,
   spacing,
   weights,
-} from '../../reports/brief/layout.ts';
-import { omitRepeats } from '../../reports/brief/repeats.ts';
+} from '../../reports/document/blocks.ts';
+import { omitRepeats } from '../../reports/document/repeats.ts';
 import {
   type NextStep,
   createListRow,
@@ -31,14 +31,17 @@ import {
   createNextRow,
   createRow,
   createUntriedRow,
-} from '../../reports/brief/rows.ts';
+} from '../../reports/document/rows.ts';
 import { markGate } from '../../reports/comparison/format.ts';
 import { listOtherHeadlines } from '../../reports/comparison/headlines.ts';
 import { buildRankingTable } from '../../reports/comparison/tables.ts';
 import { plural } from '../../reports/format.ts';
 import { type Table, formatTextTable } from '../../reports/table.ts';
 import { buildNetworkTable, networkCaption } from '../../reports/benchmark/network.ts';
-import { type ComparisonStyle, createComparisonDocument } from '../../reports/comparison/text.ts';
+import {
+  type ComparisonStyle,
+  createComparisonDocument,
+} from '../../reports/comparison/document.ts';
 import { listErrorLines, listFaultLines } from './cell-lines.ts';
 import {
   type Element,

@@ -3,7 +3,7 @@ import { shorten } from '../../core/visible-text.ts';
 import { count, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { labelWidth, screenWidth, wrapText } from '../wrap.ts';
-import { type Block, keep, weights } from './layout.ts';
+import { type Block, keep, weights } from './blocks.ts';
 import { type Lines, path, row } from '../document/elements.ts';
 
 const textWidth = screenWidth - labelWidth;
