@@ -8,7 +8,13 @@ import {
   isScripted,
 } from '../core/faults/ambush.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
-import { checkScript, describeSteps, healScript, runScript } from './elections/scripts.ts';
+import {
+  type AmbushData,
+  checkScript,
+  describeSteps,
+  healScript,
+  runScript,
+} from './elections/scripts.ts';
 import { chooseEventAmbush, isEventVariant, parseEventAmbush } from './event-ambush.ts';
 import { chooseHandovers, healHandovers, runHandovers } from './handovers/fault.ts';
 import { handoverVariant } from '../core/faults/handover.ts';
@@ -53,7 +59,7 @@ const variants = Object.keys(ambushStages);
  * the simulator reserves no nodes, so that other faults can continue and drive nodes into those states.
  * A script of elections/ runs alone, and causes the elections itself.
  */
-export const ambush: Nemesis = {
+export const ambush: Nemesis<AmbushData> = {
   name: 'ambush',
   summary:
     'kills, pauses or stalls a node, or cuts its power or links, at a critical moment such as a system call, a vote or an election win',
@@ -125,12 +131,14 @@ export const ambush: Nemesis = {
       data: { ...data, nodes, seed: rng.int(0, 2 ** 32 - 1) },
     };
   },
+  // It names nodes only as a whole role, within which they move.
+  describe: ({ summary }) => summary,
   async inject({ variant, data }, cluster) {
     if (variant === handoverVariant || !isTriggeredByWorld(cluster, variant)) return {};
     await cluster.beginAmbush(
       isEventVariant(variant)
         ? parseEventAmbush(variant, data)
-        : { shape: parseVariant(variant), cutMs: Number(data.cutMs), holds: data.holds === true },
+        : { shape: parseVariant(variant), cutMs: data.cutMs ?? 0, holds: data.holds === true },
     );
     return {};
   },

@@ -1,20 +1,23 @@
 import type { LinkImpairments } from '../core/cluster/cluster.ts';
+import type { FaultParameters, View } from './targets.ts';
 import type { FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import { chooseAllowance, chooseAmount } from './intensity.ts';
 import {
+  type ImpairmentData,
   chooseLinks,
-  createImpairmentFault,
+  describeLinks,
+  explainNotImpairable,
   healImpairments,
+  impairLinks,
   injectImpairments,
   mergeImpairments,
-  explainNotImpairable,
   tryImpairments,
 } from './link-impairments.ts';
 
 const variants = ['delay', 'bandwidth', 'drip'];
 
 /** Slows down the links of some nodes in one or both directions, like a saturated network. */
-export const congestion: Nemesis = {
+export const congestion: Nemesis<ImpairmentData> = {
   name: 'congestion',
   summary:
     'slows down the links of some nodes: adds latency, limits bandwidth, or delivers a few bytes at a time',
@@ -42,33 +45,36 @@ export const congestion: Nemesis = {
       throw new Error(`expected a variant of congestion, got ${variant}`);
     const chosen = chooseLinks(context);
     if (chosen === null) return null;
-    const { does, ...impairments } = chooseImpairments(context);
-    const all = { loss: 0, duplication: 0, slowMs: 0, ...impairments };
-    return createImpairmentFault(chosen, all, { kind: 'congestion', variant, does });
+    const { targets } = chosen;
+    const impairments = { loss: 0, duplication: 0, slowMs: 0, ...chooseImpairments(context) };
+    const data = impairLinks(chosen, impairments);
+    const summary = describe({ variant, targets, data }, context);
+    return { kind: 'congestion', variant, targets, summary, data };
   },
+  describe,
   inject: injectImpairments,
   heal: healImpairments,
   merge: mergeImpairments,
 };
 
-type ChooseImpairments = (
-  context: FaultContext,
-) => Partial<LinkImpairments> & { readonly does: string };
+type ChooseImpairments = (context: FaultContext) => Partial<LinkImpairments>;
 
 const impairmentsByVariant: Readonly<Record<string, ChooseImpairments>> = {
   delay: (context) => {
     const delayMs = chooseAmount(context, [20, 100, 300]);
-    const slowMs = delayMs / 2;
-    const does = `take ${delayMs} to ${delayMs + slowMs} ms longer`;
-    return { delayMs, slowMs, correlation: 0.25, does };
+    return { delayMs, slowMs: delayMs / 2, correlation: 0.25 };
   },
-  bandwidth: (context) => {
-    const bytesPerSecond = chooseAllowance(context, [4000, 20_000, 100_000]);
-    return { bytesPerSecond, does: `carry ${bytesPerSecond / 1000} kB a second` };
-  },
+  bandwidth: (context) => ({ bytesPerSecond: chooseAllowance(context, [4000, 20_000, 100_000]) }),
   drip: (context) => {
     const pieceBytes = chooseAllowance(context, [1, 10, 100]);
-    const bytesPerSecond = 200 * pieceBytes;
-    return { pieceBytes, bytesPerSecond, does: `carry ${pieceBytes} bytes every 5 ms` };
+    return { pieceBytes, bytesPerSecond: 200 * pieceBytes };
   },
 };
+
+function describe(fault: FaultParameters<ImpairmentData>, view: View): string {
+  const links = describeLinks(fault, view);
+  const { delayMs = 0, slowMs = 0, bytesPerSecond, pieceBytes } = fault.data.links[0] ?? {};
+  if (pieceBytes !== undefined) return `${links} carry ${pieceBytes} bytes every 5 ms`;
+  if (bytesPerSecond !== undefined) return `${links} carry ${bytesPerSecond / 1000} kB a second`;
+  return `${links} take ${delayMs} to ${delayMs + slowMs} ms longer`;
+}

@@ -5,15 +5,23 @@ import type { Tally } from '../core/cluster/real-node.ts';
 import { hasStoredData, requireStorage } from './storage.ts';
 import { tallyEvidence } from './tally.ts';
 
+/** How much to damage: `bits` to flip or `bytes` to cut off. The simulator has no `seed` and no `file`. */
+export type DamageData = Readonly<{
+  bits?: number;
+  bytes?: number;
+  seed?: number;
+  file?: string | null;
+}>;
+
 /** Kills real nodes and corrupts one file on each. */
 export async function damageFiles(
-  { targets, variant, data }: Fault,
+  { targets, variant, data }: Fault<DamageData>,
   cluster: FaultCluster,
 ): Promise<JsonObject> {
   const damage = {
     kind: variant === 'truncate' ? 'truncate' : 'flip',
-    amount: Number(data.bits ?? data.bytes),
-    seed: Number(data.seed ?? 0),
+    amount: data.bits ?? data.bytes ?? 0,
+    seed: data.seed ?? 0,
     ...(typeof data.file === 'string' ? { file: data.file } : {}),
   } as const;
   const files: Record<string, string> = {};

@@ -13,7 +13,7 @@ import {
   requireStorage,
 } from './storage.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
-import { chooseOne, startNodes } from './targets.ts';
+import { type FaultParameters, chooseOne, startNodes } from './targets.ts';
 
 const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };
 
@@ -25,11 +25,13 @@ const shareOfWait = 0.6;
  */
 const repeatCounts = [0, 4, 4, 4];
 
+type DiskData = Readonly<{ trouble: Readonly<DiskFault> }>;
+
 /**
  * Temporarily makes a disk slow, full, read-only or unable to sync. A node that exits as a result
  * is restarted on heal.
  */
-export const disk: Nemesis = {
+export const disk: Nemesis<DiskData> = {
   name: 'disk',
   summary: 'makes the disk of a node slow, full, read-only, or unable to sync',
   variants: ['slow', 'full', 'sync-error', 'read-only'],
@@ -52,7 +54,6 @@ export const disk: Nemesis = {
     if (targets === null) return null;
     const diskFault = faultsByVariant[variant]?.(chooseAmount(context, [50, 200, 1000]));
     if (diskFault === undefined) throw new Error(`expected a variant of disk, got ${variant}`);
-    const summary = `disk of ${targets.join(', ')}: ${variant}`;
     const { programFaultMs } = context;
     const aim = programFaultMs !== undefined &&
       diskFault.slowMs === 0 && {
@@ -62,11 +63,12 @@ export const disk: Nemesis = {
           mayKill: context.hasRestarts === true,
         }),
       };
-    const trouble = { ...diskFault, ...aim };
-    return { kind: 'disk', variant, targets, summary, data: { trouble } };
+    const data = { trouble: { ...diskFault, ...aim } };
+    return { kind: 'disk', variant, targets, summary: describe({ variant, targets, data }), data };
   },
+  describe,
   async inject({ targets, data }, cluster) {
-    const diskFault = data.trouble as unknown as DiskFault;
+    const diskFault = data.trouble;
     if (isReal(cluster)) {
       const hasData = await hasStoredData(cluster, targets);
       for (const { storage } of requireStorage(cluster, targets))
@@ -105,4 +107,8 @@ async function healReal(cluster: FaultCluster, targets: readonly NodeId[]): Prom
   const tallies = await Promise.all(nodes.map(({ storage }) => storage.setDiskFault(healthyDisk)));
   await startNodes(cluster, targets);
   return { healthy: targets, ...tallyEvidence(cluster, { endedNodes }, ...tallies) };
+}
+
+function describe({ variant, targets }: FaultParameters<DiskData>): string {
+  return `disk of ${targets.join(', ')}: ${variant}`;
 }

@@ -15,6 +15,7 @@ import {
   eventVariants,
   slowParts,
 } from '../core/faults/ambush.ts';
+import type { AmbushData } from './elections/scripts.ts';
 import type { Fault, FaultContext } from '../core/faults/nemesis.ts';
 import type { Rng } from '../core/math/rng.ts';
 
@@ -54,7 +55,7 @@ interface Setting {
 }
 
 /** Like any other fault, it keeps to one role, which spares those with `faults: false`. */
-export function chooseEventAmbush(variant: Action, scope: Scope): Fault {
+export function chooseEventAmbush(variant: Action, scope: Scope): Fault<AmbushData> {
   const { rng, nodes, otherNodes = [], activity } = scope;
   // The only node of a role still exchanges messages with other roles.
   const hasPeers = nodes.length + otherNodes.length > 1;

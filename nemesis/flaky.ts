@@ -2,13 +2,20 @@ import type { LinkImpairments } from '../core/cluster/cluster.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import { chooseAmount } from './intensity.ts';
 import {
+  type ImpairmentData,
+  explainNotImpairable,
   healImpairments,
   injectImpairments,
   mergeImpairments,
-  explainNotImpairable,
   tryImpairments,
 } from './link-impairments.ts';
-import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
+import {
+  type FaultParameters,
+  type View,
+  chooseNodes,
+  formatNodes,
+  listLinkedNodes,
+} from './targets.ts';
 
 /**
  * Makes some or all links drop, duplicate, corrupt or delay messages. With `lag`, the incoming
@@ -16,7 +23,7 @@ import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
  * outgoing messages are dropped. The node then falls behind while stale responses suggest that all
  * is well.
  */
-export const flaky: Nemesis = {
+export const flaky: Nemesis<ImpairmentData> = {
   name: 'flaky',
   summary: 'makes links drop, corrupt, duplicate, delay or reorder messages',
   details: [
@@ -57,16 +64,17 @@ export const flaky: Nemesis = {
       draws.reduce((one, other) => Math.min(one, other)),
     );
     const links = all.filter((_, at) => (draws[at] as number) <= maxDraw);
-    const summary = `packet ${variant === 'slow' ? 'delay' : variant} on ${links.length} links`;
+    const summary = describe({ variant, targets: [], data: { links } }, context);
     return { kind: 'flaky', variant, targets: [], summary, data: { links } };
   },
+  describe,
   inject: injectImpairments,
   heal: healImpairments,
   merge: mergeImpairments,
 };
 
-function chooseLag(context: FaultContext): Fault | null {
-  const { leader, rng } = context;
+function chooseLag(context: FaultContext): Fault<ImpairmentData> | null {
+  const { rng } = context;
   const [node] = chooseNodes('leader', context) ?? [];
   if (node === undefined) return null;
   const backlog = chooseAmount(context, [0.5, 1, 2]);
@@ -76,7 +84,7 @@ function chooseLag(context: FaultContext): Fault | null {
     { from: other, to: node, loss: 0, duplication: 0, slowMs: 0, backlog },
     { from: node, to: other, loss: 1, duplication: 0, slowMs: 0, afterMs },
   ]);
-  const summary = `${formatNodes([node], leader)} receives messages with a growing delay, and after ${afterMs} ms all that it sends is lost`;
+  const summary = describe({ variant: 'lag', targets: [node], data: { links } }, context);
   return { kind: 'flaky', variant: 'lag', targets: [node], summary, data: { links } };
 }
 
@@ -86,3 +94,13 @@ const impairmentsByVariant: Readonly<Record<string, (fraction: number) => LinkIm
   corruption: (fraction) => ({ loss: 0, duplication: 0, slowMs: 0, corruption: fraction }),
   slow: (fraction) => ({ loss: 0, duplication: 0, slowMs: 500 * fraction }),
 };
+
+function describe(
+  { variant, targets, data: { links } }: FaultParameters<ImpairmentData>,
+  { leader }: View,
+): string {
+  if (variant !== 'lag')
+    return `packet ${variant === 'slow' ? 'delay' : variant} on ${links.length} links`;
+  const { afterMs = 0 } = links.find(({ from }) => targets.includes(from)) ?? {};
+  return `${formatNodes(targets, leader)} receives messages with a growing delay, and after ${afterMs} ms all that it sends is lost`;
+}

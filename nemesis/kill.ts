@@ -1,7 +1,7 @@
 import { hasNames } from '../core/cluster/real-node.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
-import { chooseProcessFault, getNode, nodeVariants, rareVariants } from './targets.ts';
+import { createProcessChoice, getNode, nodeVariants, rareVariants } from './targets.ts';
 
 /** Kills nodes with SIGKILL, and restarts them on the same data on heal. Synced data survives. */
 export const kill: Nemesis = {
@@ -23,8 +23,7 @@ export const kill: Nemesis = {
   effects: { holdsProcess: 'down' },
   unsupportedReason: ({ restartObstacle }) => restartObstacle ?? null,
   preflight: (_cluster, _variant, { tryMechanism }) => tryMechanism('kill'),
-  choose: (variant, context) =>
-    chooseProcessFault({ kind: 'kill', variant, done: 'killed' }, context),
+  ...createProcessChoice('kill', 'killed'),
   async inject({ targets }, cluster) {
     const nodes = targets.map((id) => getNode(cluster, id));
     const killedNodes = isReal(cluster) ? await countRunning(nodes) : 0;

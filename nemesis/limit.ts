@@ -3,6 +3,8 @@ import type { Fault, Nemesis } from '../core/faults/nemesis.ts';
 import { chooseAllowance } from './intensity.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
 import {
+  type FaultParameters,
+  type View,
   allNodesHave,
   chooseOne,
   formatNodes,
@@ -13,11 +15,13 @@ import {
 
 type Resource = 'memory' | 'open-files';
 
+type LimitData = Readonly<{ share: number }>;
+
 /**
  * Limits memory or open files. The limit is relative to the node's current usage, because no fixed
  * limit suits all systems.
  */
-export const limit: Nemesis = {
+export const limit: Nemesis<LimitData> = {
   name: 'limit',
   summary:
     'limits the memory or open files of a node to its current usage or less, and restarts it if it crashes',
@@ -35,14 +39,15 @@ export const limit: Nemesis = {
   choose(variant, context) {
     const targets = chooseOne(context);
     if (targets === null) return null;
-    const share = chooseAllowance(context, [0.5, 0.9, 1]);
-    const summary = `${formatNodes(targets, context.leader)} limited to ${100 * share} % of the ${variant.replace('-', ' ')} in use`;
+    const data = { share: chooseAllowance(context, [0.5, 0.9, 1]) };
+    const summary = describe({ variant, targets, data }, context);
     // Clock faults reach a node through a file, which it cannot open under this limit.
     const alone = variant === 'open-files';
-    return { kind: 'limit', variant, targets, summary, alone, data: { share } };
+    return { kind: 'limit', variant, targets, summary, alone, data };
   },
+  describe,
   async inject(fault, cluster) {
-    await setLimits(fault, cluster, Number(fault.data.share));
+    await setLimits(fault, cluster, fault.data.share);
     return fault.data;
   },
   async heal(fault, cluster) {
@@ -61,4 +66,11 @@ async function setLimits(
 ): Promise<void> {
   for (const id of targets)
     await requireNode(cluster, id, 'limit').limit(variant as Resource, share);
+}
+
+function describe(
+  { variant, targets, data }: FaultParameters<LimitData>,
+  { leader }: View,
+): string {
+  return `${formatNodes(targets, leader)} limited to ${100 * data.share} % of the ${variant.replace('-', ' ')} in use`;
 }

@@ -5,12 +5,17 @@ import type { Fault, FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import type { Rng } from '../core/math/rng.ts';
 import {
+  type FaultParameters,
+  type View,
   chooseNodes,
   formatNodes,
+  isBetweenRoles,
   listDistinctLinks,
   listLinkedNodes,
   mergeFaults,
 } from './targets.ts';
+
+export type ImpairmentData = Readonly<{ links: readonly Readonly<Link & LinkImpairments>[] }>;
 
 /** Returns why the cluster's links cannot be impaired, or null if they can. */
 export function explainNotImpairable({ network, world }: FaultCluster): string | null {
@@ -21,7 +26,7 @@ export function explainNotImpairable({ network, world }: FaultCluster): string |
 
 /** Rejects if the network lacks a mechanism for the impairments of a sample fault of this variant. */
 export async function tryImpairments(
-  nemesis: Nemesis,
+  nemesis: Nemesis<ImpairmentData>,
   { nodes, network }: FaultCluster,
   variant: string,
   rng: Rng,
@@ -35,19 +40,16 @@ export async function tryImpairments(
     rng,
   });
   if (sample === null) return;
-  await network.assertCanImpair?.(
-    sample.data.links as unknown as readonly (Link & LinkImpairments)[],
-  );
+  await network.assertCanImpair?.(sample.data.links);
 }
 
 /** Applies the fault's impairments to its links. */
 export async function injectImpairments(
-  { data }: Fault,
+  { data: { links } }: Fault<ImpairmentData>,
   { network }: FaultCluster,
 ): Promise<JsonObject> {
   if (network.impair === undefined)
     throw new Error('expected a network whose links can be impaired');
-  const links = data.links as unknown as readonly (Link & LinkImpairments)[];
   const evidence = await network.impair(links);
   return { links: links.length, ...evidence };
 }
@@ -62,8 +64,10 @@ export async function healImpairments(
 }
 
 /** Combines the impairments of several faults, unless two of them impair the same link. */
-export function mergeImpairments(faults: readonly Fault[]): Fault | null {
-  const links = faults.flatMap(({ data }) => data.links as readonly (Link & JsonObject)[]);
+export function mergeImpairments(
+  faults: readonly Fault<ImpairmentData>[],
+): Fault<ImpairmentData> | null {
+  const links = faults.flatMap(({ data }) => data.links);
   return listDistinctLinks(links).length === links.length ? mergeFaults(faults, { links }) : null;
 }
 
@@ -71,8 +75,6 @@ export function mergeImpairments(faults: readonly Fault[]): Fault | null {
 export interface LinkSelection {
   readonly targets: readonly NodeId[];
   readonly links: readonly Link[];
-  /** For example `the links to n3 (leader)`. */
-  readonly description: string;
 }
 
 /**
@@ -80,7 +82,7 @@ export interface LinkSelection {
  * affected. Between two roles, it chooses all links from the peers.
  */
 export function chooseLinks(context: FaultContext): LinkSelection | null {
-  const { nodes, leader, named, peers, rng } = context;
+  const { nodes, named, peers, rng } = context;
   if (peers !== undefined) return selectReplyLinks(named ?? nodes, peers);
   const targetKind = named === undefined ? rng.pick(['one', 'leader', 'minority']) : 'minority';
   const targets = chooseNodes(targetKind, context);
@@ -90,26 +92,33 @@ export function chooseLinks(context: FaultContext): LinkSelection | null {
   const out = targets.flatMap((from) => others.map((to) => ({ from, to })));
   const back = out.map(({ from, to }) => ({ from: to, to: from }));
   const links = { from: out, to: back, of: [...out, ...back] }[direction];
-  return { targets, links, description: `the links ${direction} ${formatNodes(targets, leader)}` };
+  return { targets, links };
 }
 
 /** A request that took effect and whose reply is lost or late is the hardest case for its sender. */
 function selectReplyLinks(targets: readonly NodeId[], peers: readonly NodeId[]): LinkSelection {
   const links = targets.flatMap((to) => peers.map((from) => ({ from, to })));
-  return {
-    targets,
-    links,
-    description: `the links from ${peers.join(' ')} to ${targets.join(' ')}`,
-  };
+  return { targets, links };
 }
 
-/** Creates a fault that applies the same impairments to all selected links. */
-export function createImpairmentFault(
-  { targets, links, description }: LinkSelection,
+/** Names the links that `chooseLinks` has selected, such as `the links to n3 (leader)`. */
+export function describeLinks(
+  { targets, data: { links } }: FaultParameters<ImpairmentData>,
+  view: View,
+): string {
+  const hasOutgoing = links.some(({ from }) => targets.includes(from));
+  const hasIncoming = links.some(({ to }) => targets.includes(to));
+  const senders = [...new Set(links.map(({ from }) => from))];
+  if (!hasOutgoing && isBetweenRoles([...senders, ...targets], view))
+    return `the links from ${senders.join(' ')} to ${targets.join(' ')}`;
+  const direction = hasOutgoing ? (hasIncoming ? 'of' : 'from') : 'to';
+  return `the links ${direction} ${formatNodes(targets, view.leader)}`;
+}
+
+/** Returns the parameters that apply the same impairments to all selected links. */
+export function impairLinks(
+  { links }: LinkSelection,
   impairments: LinkImpairments,
-  about: { readonly kind: string; readonly variant: string; readonly does: string },
-): Fault {
-  const { kind, variant, does } = about;
-  const data = { links: links.map((link) => ({ ...link, ...impairments })) };
-  return { kind, variant, targets, summary: `${description} ${does}`, data };
+): ImpairmentData {
+  return { links: links.map((link) => ({ ...link, ...impairments })) };
 }

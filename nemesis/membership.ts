@@ -1,9 +1,9 @@
 import type { Link } from '../core/cluster/cluster.ts';
 import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault, Nemesis } from '../core/faults/nemesis.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
-import { chooseChange } from './member-changes.ts';
+import { type MembershipData, chooseChange, describeChange } from './member-changes.ts';
 import { tallyEvidence } from './tally.ts';
 import { nodeVariants, linksBetween } from './targets.ts';
 
@@ -17,7 +17,7 @@ const healMs = 60_000;
  * Removes members, and adds them back on heal. A removed node keeps running: its effect on the
  * other nodes and its responses to clients are part of the fault.
  */
-export const membership: Nemesis = {
+export const membership: Nemesis<MembershipData> = {
   name: 'membership',
   summary: 'removes or replaces members, or isolates the leader during a membership change',
   details: [
@@ -35,19 +35,18 @@ export const membership: Nemesis = {
   effects: { needsQuorumToHeal: true },
   unsupportedReason: explainNotAdministrable,
   choose: chooseChange,
-  async inject(fault, cluster) {
-    const { variant, data } = fault;
-    if (variant === 'churn') return churn(fault, cluster);
-    const after = getMembers(fault, 'after');
+  describe: describeChange,
+  async inject({ variant, data }, cluster) {
+    const { before, after = before, steps = [], side = [], waitMs = injectMs } = data;
+    if (variant === 'churn') return churn(steps, cluster);
     if (variant === 'torn') await cluster.network.apply(isolateGroup(after, cluster));
-    const answer = await changeMembers(cluster, after, Number(data.waitMs ?? injectMs));
-    if (variant === 'halfway')
-      await cluster.network.apply(isolateGroup(getMembers(fault, 'side'), cluster));
+    const answer = await changeMembers(cluster, after, waitMs);
+    if (variant === 'halfway') await cluster.network.apply(isolateGroup(side, cluster));
     return createEvidence(cluster, answer);
   },
   async heal(fault, cluster) {
     if (['torn', 'halfway'].includes(fault.variant)) await cluster.network.apply({ cut: [] });
-    const members = getMembers(fault, 'before');
+    const members = fault.data.before;
     const { done, response } = await changeMembers(cluster, members, healMs);
     if (done) return { members };
     const seconds = healMs / 1000;
@@ -69,8 +68,10 @@ export function createEvidence(
   return { done, said: response, ...tallyEvidence(cluster, tally) };
 }
 
-async function churn({ data }: Fault, cluster: FaultCluster): Promise<JsonObject> {
-  const steps = data.steps as readonly (readonly NodeId[])[];
+async function churn(
+  steps: readonly (readonly NodeId[])[],
+  cluster: FaultCluster,
+): Promise<JsonObject> {
   const answers = [];
   for (const nodes of steps) {
     answers.push(await changeMembers(cluster, nodes, injectMs / steps.length));
@@ -89,10 +90,6 @@ function isolateGroup(
 ): { readonly cut: readonly Link[] } {
   const rest = nodes.map(({ id }) => id).filter((id) => !side.includes(id));
   return { cut: linksBetween(side, rest) };
-}
-
-function getMembers({ data }: Fault, when: 'before' | 'after' | 'side'): readonly NodeId[] {
-  return data[when] as readonly NodeId[];
 }
 
 function changeMembers(

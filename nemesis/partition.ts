@@ -1,17 +1,23 @@
 import type { Link } from '../core/cluster/cluster.ts';
-import type { Fault, FaultContext, Nemesis } from '../core/faults/nemesis.ts';
+import type { FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import { chooseAmount } from './intensity.ts';
 import {
+  type FaultParameters,
+  type View,
   chooseNodes,
+  formatNodes,
+  isBetweenRoles,
   linksBetween,
   listDistinctLinks,
   listLinkedNodes,
   mergeFaults,
 } from './targets.ts';
 
+type PartitionData = Readonly<{ cut: readonly Readonly<Link>[] }>;
+
 /** Partitions the network in topologies that are known to break distributed systems. */
-export const partition: Nemesis = {
+export const partition: Nemesis<PartitionData> = {
   name: 'partition',
   summary:
     'partitions the network: isolates one node or the leader, splits the cluster, forms a bridge or a ring, cuts links in one direction or at random, or cuts two roles off from each other',
@@ -49,21 +55,29 @@ export const partition: Nemesis = {
   choose(variant, context) {
     const chooser = choosersByVariant[variant];
     if (chooser === undefined) throw new Error(`expected a variant of partition, got ${variant}`);
-    return chooser(context);
+    const chosen = chooser(context);
+    if (chosen === null) return null;
+    const data = { cut: chosen.cut.map(({ from, to }) => ({ from, to })) };
+    return { kind: 'partition', ...chosen, summary: describe({ ...chosen, data }, context), data };
   },
-  async inject(fault, cluster) {
-    const cut = fault.data.cut as unknown as readonly Link[];
-    return { ...(await cluster.network.apply({ cut })) };
-  },
+  describe,
+  inject: async ({ data: { cut } }, cluster) => ({ ...(await cluster.network.apply({ cut })) }),
   heal: async (_fault, cluster) => ({ ...(await cluster.network.apply({ cut: [] })) }),
   merge(faults) {
-    const links = faults.flatMap(({ data }) => data.cut as unknown as readonly Link[]);
+    const links = faults.flatMap(({ data }) => data.cut);
     const cut = listDistinctLinks(links).map(({ from, to }) => ({ from, to }));
     return mergeFaults(faults, { cut });
   },
 };
 
-type ChoosePartition = (context: FaultContext) => Fault | null;
+interface Partition {
+  readonly variant: string;
+  readonly cut: readonly Link[];
+  readonly targets: readonly NodeId[];
+  readonly alone?: boolean;
+}
+
+type ChoosePartition = (context: FaultContext) => Partition | null;
 
 const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
   'isolate-one': (context) => isolate('isolate-one', pickHealthy(context), context),
@@ -105,39 +119,33 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
     const cut = circle.flatMap((from, a) =>
       circle.flatMap((to, b): Link[] => (distance(a, b) > reach ? [{ from, to }] : [])),
     );
-    return partitionFault({
+    return {
       variant: 'ring',
       cut,
       alone: true,
       targets: [],
-      summary: `each node reaches only its neighbors in the ring ${circle.join('–')}`,
-    });
+    };
   },
 
   /** Cuts directed links at random, but none within one majority. */
   random: (context) => {
     const { rng } = context;
-    const nodes = listLinkedNodes(context);
     const targets = chooseNodes('minority', context);
     if (targets === null) return null;
-    const links = nodes
-      .flatMap((from) => without([from], nodes).map((to) => ({ from, to })))
-      .filter(({ from, to }) => targets.includes(from) || targets.includes(to));
+    const links = listLinksOf(targets, context);
     const count = Math.ceil(chooseAmount(context, [0.25, 0.5, 0.75]) * links.length);
     const cut = rng.shuffle(links).slice(0, count);
-    const summary = `${count} of the ${links.length} links of ${formatGroup(targets)} cut`;
-    return partitionFault({ variant: 'random', cut, targets, summary });
+    return { variant: 'random', cut, targets };
   },
 
   /** Isolates every node, or cuts every node off from the peers. */
   all: (context) => {
-    const { nodes, named: targets = nodes, peers } = context;
+    const { nodes, named: targets = nodes } = context;
     const linked = listLinkedNodes(context);
     const cut = targets.flatMap((node, at) =>
       linksBetween([node], without(targets.slice(0, at + 1), linked)),
     );
-    const summary = `${formatGroup(targets)} cut off${formatPeers(peers)}`;
-    return partitionFault({ variant: 'all', cut, targets, alone: true, summary });
+    return { variant: 'all', cut, targets, alone: true };
   },
 
   /** Cuts all links from one node, or all links to it. */
@@ -146,53 +154,47 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
     if (node === null) return null;
     const others = without([node], listLinkedNodes(context));
     const mute = context.rng.float() < 0.5;
-    const peers = context.peers === undefined ? undefined : formatGroup(others);
-    const whole = mute ? `no node receives messages from ${node}` : `${node} receives no messages`;
-    const partial = `the links ${mute ? `from ${node} to ${peers}` : `from ${peers} to ${node}`} cut`;
-    return partitionFault({
+    return {
       variant: 'one-way',
       cut: others.map((other) => (mute ? { from: node, to: other } : { from: other, to: node })),
       targets: [node],
-      summary: peers === undefined ? whole : partial,
-    });
+    };
   },
 };
 
-function bridge(variant: string, { nodes, rng }: FaultContext): Fault | null {
+function bridge(variant: string, { nodes, rng }: FaultContext): Partition | null {
   if (nodes.length < 3) return null;
-  const [middle, ...others] = rng.shuffle(nodes);
+  // The first node is the bridge.
+  const others = rng.shuffle(nodes).slice(1);
   const half = Math.ceil(others.length / 2);
   const left = others.slice(0, half);
   const right = others.slice(half);
-  return partitionFault({
+  return {
     variant,
     cut: linksBetween(left, right),
     alone: true,
     targets: [],
-    summary: `${formatGroup(left)} cut off from ${formatGroup(right)}, while ${middle ?? ''} reaches both sides`,
-  });
+  };
 }
 
-function isolate(variant: string, node: NodeId | null, context: FaultContext): Fault | null {
+function isolate(variant: string, node: NodeId | null, context: FaultContext): Partition | null {
   const { afflicted: faulted, maxAfflicted: maxFaulted } = context;
   if (node === null || new Set([...faulted, node]).size > maxFaulted) return null;
   const others = without([node], listLinkedNodes(context));
-  return partitionFault({
+  return {
     variant,
     cut: linksBetween([node], others),
     targets: [node],
-    summary: `${node}${node === context.leader ? ' (leader)' : ''} cut off${formatPeers(context.peers)}`,
-  });
+  };
 }
 
 /** Creates a complete partition between two groups. */
-function split(held: readonly NodeId[], others: readonly NodeId[]): Fault {
-  return partitionFault({
+function split(held: readonly NodeId[], others: readonly NodeId[]): Partition {
+  return {
     variant: 'majority',
     cut: linksBetween(held, others),
     targets: held,
-    summary: `${formatGroup(held)} cut off from ${formatGroup(others)}`,
-  });
+  };
 }
 
 function without(left: readonly NodeId[], nodes: readonly NodeId[]): readonly NodeId[] {
@@ -203,19 +205,56 @@ function pickHealthy(context: FaultContext): NodeId | null {
   return chooseNodes('one', context)?.[0] ?? null;
 }
 
-function partitionFault(options: {
-  readonly variant: string;
-  readonly cut: readonly Link[];
-  readonly targets: readonly NodeId[];
-  readonly alone?: boolean;
-  readonly summary: string;
-}): Fault {
-  const cut = options.cut.map(({ from, to }) => ({ from, to }));
-  return { kind: 'partition', ...options, data: { cut } };
+/** Each variant lists its links in a fixed order, from which its shape follows. */
+function describe(
+  { variant, targets, data: { cut } }: FaultParameters<PartitionData>,
+  view: View,
+): string {
+  const senders = [...new Set(cut.map(({ from }) => from))];
+  const linked = [...new Set(cut.flatMap(({ from, to }) => [from, to]))];
+  const held = formatGroup(targets);
+  const others = formatGroup(without(targets, linked));
+  const isPartial = isBetweenRoles([...linked, ...targets], view);
+  const ending = `cut off${isPartial ? ` from ${others}` : ''}`;
+  switch (variant) {
+    case 'majority':
+      return `${held} cut off from ${others}`;
+    case 'bridge':
+    case 'ring':
+      return variant === 'ring' && senders.length > 3
+        ? `each node reaches only its neighbors in the ring ${senders.join('–')}`
+        : describeBridge(cut, view);
+    case 'random':
+      return `${cut.length} of the ${listLinksOf(targets, view).length} links of ${held} cut`;
+    case 'all':
+      return `${held} ${ending}`;
+    case 'one-way':
+      if (senders.every((node) => targets.includes(node)))
+        return isPartial
+          ? `the links from ${held} to ${others} cut`
+          : `no node receives messages from ${held}`;
+      return isPartial ? `the links from ${others} to ${held} cut` : `${held} receives no messages`;
+    default:
+      return `${formatNodes(targets, view.leader)} ${ending}`;
+  }
 }
 
-function formatPeers(peers: readonly NodeId[] | undefined): string {
-  return peers === undefined ? '' : ` from ${formatGroup(peers)}`;
+function describeBridge(cut: readonly Link[], { nodes }: View): string {
+  const listCutFrom = (node?: NodeId): NodeId[] =>
+    cut.filter(({ from }) => from === node).map(({ to }) => to);
+  const right = listCutFrom(cut[0]?.from);
+  const left = listCutFrom(right[0]);
+  const middle = without([...left, ...right], nodes);
+  const verb = middle.length === 1 ? 'reaches' : 'reach';
+  return `${formatGroup(left)} cut off from ${formatGroup(right)}, while ${formatGroup(middle)} ${verb} both sides`;
+}
+
+/** Lists the directed links that have a target at one end. */
+function listLinksOf(targets: readonly NodeId[], view: View): readonly Link[] {
+  const nodes = listLinkedNodes(view);
+  return nodes
+    .flatMap((from) => without([from], nodes).map((to) => ({ from, to })))
+    .filter(({ from, to }) => targets.includes(from) || targets.includes(to));
 }
 
 function formatGroup(nodes: readonly NodeId[]): string {

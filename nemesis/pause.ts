@@ -2,7 +2,7 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import { tallyEvidence } from './tally.ts';
 import {
   allNodesHave,
-  chooseProcessFault,
+  createProcessChoice,
   nodeVariants,
   rareVariants,
   requireNode,
@@ -27,8 +27,7 @@ export const pause: Nemesis = {
   unsupportedReason: (cluster) =>
     allNodesHave(cluster, 'pause') ? null : `the ${cluster.world} world cannot pause nodes`,
   preflight: (_cluster, _variant, { tryMechanism }) => tryMechanism('pause'),
-  choose: (variant, context) =>
-    chooseProcessFault({ kind: 'pause', variant, done: 'paused' }, context),
+  ...createProcessChoice('pause', 'paused'),
   async inject({ targets }, cluster) {
     await Promise.all(targets.map((id) => requireNode(cluster, id, 'pause').pause()));
     return { paused: targets, ...tallyEvidence(cluster, { pausedNodes: targets.length }) };

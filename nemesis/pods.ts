@@ -6,7 +6,7 @@ import { settleAll } from '../core/concurrent/settle-all.ts';
 import {
   type NodeWith,
   allNodesHave,
-  chooseProcessFault,
+  createProcessChoice,
   nodeVariants,
   rareVariants,
   requireNode,
@@ -36,8 +36,7 @@ export const deletePod: Nemesis = {
   effects: { listClasses: () => ['restart'] },
   summary: 'deletes pods gracefully, which Kubernetes replaces at once',
   requires: { mechanisms: ['delete-pod'] },
-  choose: (variant, context) =>
-    chooseProcessFault({ kind: 'delete-pod', variant, done: 'deleted' }, context),
+  ...createProcessChoice('delete-pod', 'deleted'),
   sustain: (fault, cluster) =>
     tallyTargets(fault, cluster, async (node) => ({
       deletedPods: 1,
@@ -52,8 +51,7 @@ export const evict: Nemesis = {
   effects: { listClasses: () => ['restart'] },
   summary: 'evicts pods as a node drain does, unless their PodDisruptionBudget refuses',
   requires: { mechanisms: ['evict-pod'] },
-  choose: (variant, context) =>
-    chooseProcessFault({ kind: 'evict', variant, done: 'evicted' }, context),
+  ...createProcessChoice('evict', 'evicted'),
   sustain: (fault, cluster, time) =>
     tallyTargets(fault, cluster, async (node) => {
       let refusedEvictions = 0;

@@ -1,11 +1,14 @@
 import type { Nemesis } from '../core/faults/nemesis.ts';
+import type { FaultParameters, View } from './targets.ts';
 import {
+  type ImpairmentData,
   chooseLinks,
-  createImpairmentFault,
+  describeLinks,
+  explainNotImpairable,
   healImpairments,
+  impairLinks,
   injectImpairments,
   mergeImpairments,
-  explainNotImpairable,
   tryImpairments,
 } from './link-impairments.ts';
 
@@ -17,7 +20,7 @@ const fractions: Readonly<Record<string, number>> = { rare: 0.02, frequent: 0.3,
  * state, or with FIN, like a proxy or a connection pooler that shuts down. A FIN also arrives
  * between requests, when no call of the receiver fails because of it.
  */
-export const reset: Nemesis = {
+export const reset: Nemesis<ImpairmentData> = {
   name: 'reset',
   summary:
     'ends active connections between some nodes and their peers: with RST, rarely or frequently, or with FIN',
@@ -45,13 +48,21 @@ export const reset: Nemesis = {
     if (fraction === undefined) throw new Error(`expected a variant of reset, got ${variant}`);
     const isGraceful = variant === 'fin';
     const ending = isGraceful ? { closes: fraction, idleCloses: fraction } : { resets: fraction };
-    const impairments = { loss: 0, duplication: 0, slowMs: 0, ...ending };
-    const does = isGraceful
-      ? `end their connections (FIN) in place of ${100 * fraction} % of messages, and after as many`
-      : `lose ${100 * fraction} % of messages with their connections`;
-    return createImpairmentFault(chosen, impairments, { kind: 'reset', variant, does });
+    const { targets } = chosen;
+    const data = impairLinks(chosen, { loss: 0, duplication: 0, slowMs: 0, ...ending });
+    const summary = describe({ variant, targets, data }, context);
+    return { kind: 'reset', variant, targets, summary, data };
   },
+  describe,
   inject: injectImpairments,
   heal: healImpairments,
   merge: mergeImpairments,
 };
+
+function describe(fault: FaultParameters<ImpairmentData>, view: View): string {
+  const links = describeLinks(fault, view);
+  const { closes, resets = 0 } = fault.data.links[0] ?? {};
+  return closes === undefined
+    ? `${links} lose ${100 * resets} % of messages with their connections`
+    : `${links} end their connections (FIN) in place of ${100 * closes} % of messages, and after as many`;
+}

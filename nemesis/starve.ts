@@ -1,10 +1,20 @@
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { chooseAllowance } from './intensity.ts';
 import { tallyEvidence } from './tally.ts';
-import { allNodesHave, chooseNodes, formatNodes, nodeVariants, requireNode } from './targets.ts';
+import {
+  type FaultParameters,
+  type View,
+  allNodesHave,
+  chooseNodes,
+  formatNodes,
+  nodeVariants,
+  requireNode,
+} from './targets.ts';
+
+type StarveData = Readonly<{ share: number }>;
 
 /** Throttles the CPU of nodes, as noisy neighbors do: they keep running, but slowly. */
-export const starve: Nemesis = {
+export const starve: Nemesis<StarveData> = {
   name: 'starve',
   summary: 'throttles nodes to a small fraction of one CPU',
   variants: nodeVariants,
@@ -23,12 +33,13 @@ export const starve: Nemesis = {
   choose(variant, context) {
     const targets = chooseNodes(variant, context);
     if (targets === null) return null;
-    const share = chooseAllowance(context, [0.01, 0.03, 0.1]);
-    const summary = `${formatNodes(targets, context.leader)} throttled to ${100 * share} % of one CPU`;
-    return { kind: 'starve', variant, targets, summary, data: { share } };
+    const data = { share: chooseAllowance(context, [0.01, 0.03, 0.1]) };
+    const summary = describe({ variant, targets, data }, context);
+    return { kind: 'starve', variant, targets, summary, data };
   },
+  describe,
   async inject({ targets, data }, cluster) {
-    const share = Number(data.share);
+    const { share } = data;
     await Promise.all(targets.map((id) => requireNode(cluster, id, 'limitCpu').limitCpu(share)));
     return { share };
   },
@@ -42,3 +53,7 @@ export const starve: Nemesis = {
     };
   },
 };
+
+function describe({ targets, data }: FaultParameters<StarveData>, { leader }: View): string {
+  return `${formatNodes(targets, leader)} throttled to ${100 * data.share} % of one CPU`;
+}

@@ -5,7 +5,7 @@ import type { Statement, StatementAction, StatementMoment } from '../core/system
 import { chooseAllowance, chooseAmount } from './intensity.ts';
 import { findStatementAction, resolveStatementFault } from './statement-actions.ts';
 import { countHits, recordHit, reportHits } from './statement-log.ts';
-import { chooseOne, formatNodes, getNode } from './targets.ts';
+import { type FaultParameters, type View, chooseOne, formatNodes, getNode } from './targets.ts';
 
 /** What each variant does, as the end of a sentence about the caller. */
 const effects: Readonly<Record<string, string>> = {
@@ -25,8 +25,17 @@ const idleCloseDelayMs = 20;
 /** A transaction of five statements has ten moments. */
 const maxSkippedMoments = 9;
 
+/** Without `callers` or `callees`, a fault covers all. It has either `sweepMs` or `skipped`. */
+type StatementData = Readonly<{
+  callers?: readonly NodeId[];
+  callees?: readonly NodeId[];
+  skipped?: number;
+  sweepMs?: number;
+  delayMs?: number;
+}>;
+
 /** Disturbs the calls of one node, each time before a statement is sent or after it took effect. */
-export const statement: Nemesis = {
+export const statement: Nemesis<StatementData> = {
   name: 'statement',
   summary:
     'before or after the statements of a node to a database or another service: ends the connection, fails or delays the statement, or kills or pauses the node',
@@ -62,7 +71,7 @@ export const statement: Nemesis = {
   },
   unsupportedReason: explainNoProxies,
   choose(variant, context) {
-    const { named = context.nodes, leader, peers, routes, rng } = context;
+    const { named = context.nodes, peers, routes, rng } = context;
     const isCaller = (node: NodeId): boolean =>
       routes?.some(({ caller }) => caller === node) ?? true;
     const targets = named.every(isCaller) ? chooseOne(context) : null;
@@ -76,9 +85,10 @@ export const statement: Nemesis = {
         : { sweepMs: chooseAllowance(context, sweepIntervalsMs) }),
       ...(variant === 'delay' ? { delayMs: chooseAmount(context, delaysMs) } : {}),
     };
-    const summary = `${formatNodes(targets, leader)} ${effects[variant] ?? variant}`;
+    const summary = describeEffect({ variant, targets, data }, context);
     return { kind: 'statement', variant, targets, summary, data };
   },
+  describe: describeEffect,
   inject: () => Promise.resolve({}),
   async sustain(fault, cluster, time) {
     await (fault.data.sweepMs === undefined ? stopCaller : sweep)(fault, cluster, time);
@@ -96,7 +106,7 @@ export const statement: Nemesis = {
 };
 
 /** Delivers HTTP requests twice, as a gateway does that retries after a timeout. */
-export const duplicate: Nemesis = {
+export const duplicate: Nemesis<StatementData> = {
   name: 'duplicate',
   summary:
     'delivers HTTP requests from clients and other roles twice, and discards the first response',
@@ -112,16 +122,17 @@ export const duplicate: Nemesis = {
   },
   unsupportedReason: explainNoProxies,
   choose(variant, context) {
-    const { named = context.nodes, leader, routes } = context;
+    const { named = context.nodes, routes } = context;
     const callees = named.filter(
       (node) =>
         routes?.some(({ protocol, callee }) => protocol === 'http' && callee === node) ?? true,
     );
     if (callees.length === 0) return null;
     const data = { callees, sweepMs: chooseAllowance(context, sweepIntervalsMs) };
-    const summary = `requests to ${formatNodes(callees, leader)} duplicated`;
+    const summary = describeDuplicates({ variant, targets: [], data }, context);
     return { kind: 'duplicate', variant, targets: [], summary, data };
   },
+  describe: describeDuplicates,
   inject: () => Promise.resolve({}),
   async sustain(fault, cluster, time) {
     await sweep(fault, cluster, time);
@@ -130,13 +141,21 @@ export const duplicate: Nemesis = {
   heal: (fault, cluster) => Promise.resolve(reportHits(fault, cluster)),
 };
 
+function describeEffect({ variant, targets }: FaultParameters, { leader }: View): string {
+  return `${formatNodes(targets, leader)} ${effects[variant] ?? variant}`;
+}
+
+function describeDuplicates({ data }: FaultParameters<StatementData>, { leader }: View): string {
+  return `requests to ${formatNodes(data.callees ?? [], leader)} duplicated`;
+}
+
 function explainNoProxies({ statements }: FaultCluster): string | null {
   return statements === undefined ? 'the cluster has no statement proxies' : null;
 }
 
 /** Decides at each moment of the statements that a fault covers, until its time is over. */
 function intercept(
-  { data }: Fault,
+  { data }: Fault<StatementData>,
   { statements }: FaultCluster,
   { signal }: FaultTime,
   decide: (
@@ -144,7 +163,7 @@ function intercept(
     moment: StatementMoment,
   ) => StatementAction | undefined | Promise<StatementAction | undefined>,
 ): Disposable {
-  const { callers, callees } = data as Partial<Record<string, readonly NodeId[]>>;
+  const { callers, callees } = data;
   const at = (moment: StatementMoment) => (each: Statement) => {
     const isCovered =
       callers?.includes(each.caller) !== false && callees?.includes(each.callee) !== false;
@@ -160,7 +179,11 @@ function intercept(
  * than the attempt before it. Each hit may use up a request, and lost replies reveal the most, so
  * the first sweep of a fault that ends connections has only those.
  */
-async function sweep(fault: Fault, cluster: FaultCluster, time: FaultTime): Promise<void> {
+async function sweep(
+  fault: Fault<StatementData>,
+  cluster: FaultCluster,
+  time: FaultTime,
+): Promise<void> {
   const { clock, signal } = time;
   const counts = new Map<string, number>();
   let isAfterOnly = fault.variant === 'reset' || fault.variant === 'fin';
@@ -186,7 +209,7 @@ async function sweep(fault: Fault, cluster: FaultCluster, time: FaultTime): Prom
   });
   while (!signal.aborted) {
     const earlier = countHits(fault);
-    await clock.sleep(Number(fault.data.sweepMs), signal);
+    await clock.sleep(fault.data.sweepMs ?? 0, signal);
     if (countHits(fault) > earlier || counts.size === 0) continue;
     counts.clear();
     isAfterOnly = false;
@@ -206,20 +229,24 @@ function createLocator(): (statement: Statement, moment: StatementMoment) => str
 
 /** Returns undefined if the variant is impossible there. */
 function findAction(
-  { kind, variant, data }: Fault,
+  { kind, variant, data }: Fault<StatementData>,
   at: Statement,
   moment: StatementMoment,
 ): StatementAction | undefined {
-  if (variant === 'delay') return { kind: 'delay', delayMs: Number(data.delayMs) };
+  if (variant === 'delay') return { kind: 'delay', delayMs: data.delayMs ?? 0 };
   return findStatementAction(kind === 'duplicate' ? kind : variant, at, moment);
 }
 
 /** Kills or pauses the caller at one moment, and holds that statement until the time is over. */
-async function stopCaller(fault: Fault, cluster: FaultCluster, time: FaultTime): Promise<void> {
+async function stopCaller(
+  fault: Fault<StatementData>,
+  cluster: FaultCluster,
+  time: FaultTime,
+): Promise<void> {
   const isKill = fault.variant === 'kill';
   const reached = Promise.withResolvers<NodeId>();
   const released = Promise.withResolvers<StatementAction | undefined>();
-  let remaining = Number(fault.data.skipped);
+  let remaining = fault.data.skipped ?? 0;
   using _ = intercept(fault, cluster, time, (each, moment) => {
     if (countHits(fault) > 0 || remaining-- > 0) return undefined;
     recordHit(fault, { statement: each, moment });

@@ -2,7 +2,7 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
 import {
   allNodesHave,
-  chooseProcessFault,
+  createProcessChoice,
   nodeVariants,
   rareVariants,
   requireNode,
@@ -29,8 +29,7 @@ export const stop: Nemesis = {
     allNodesHave(cluster, 'stop')
       ? (cluster.restartObstacle ?? null)
       : `the ${cluster.world} world cannot stop nodes`,
-  choose: (variant, context) =>
-    chooseProcessFault({ kind: 'stop', variant, done: 'stopped' }, context),
+  ...createProcessChoice('stop', 'stopped'),
   async inject({ targets }, cluster) {
     const nodes = targets.map((id) => requireNode(cluster, id, 'stop'));
     const running = await countRunning(nodes);

@@ -1,6 +1,5 @@
 import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault } from '../core/faults/nemesis.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import { settleAll } from '../core/concurrent/settle-all.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
@@ -34,13 +33,13 @@ export async function hasStoredData(
 
 /** Cuts the power of real nodes simultaneously. */
 export async function cutRealPower(
-  { targets, data }: Fault,
+  targets: readonly NodeId[],
   cluster: FaultCluster,
+  tearSeed: number | null,
 ): Promise<JsonObject> {
   const nodes = requireStorage(cluster, targets);
   const hasData = await hasStoredData(cluster, targets);
   const killedNodes = await countRunning(nodes);
-  const tearSeed = typeof data.tearSeed === 'number' ? data.tearSeed : null;
   const cuts = nodes.map(({ storage }) => storage.cutPower(tearSeed));
   // Wait for all cuts even if one fails, so that no node starts while its volume is still being
   // mounted.

@@ -1,6 +1,7 @@
 import type { Link } from '../core/cluster/cluster.ts';
+import type { JsonObject } from '../core/json.ts';
 import type { FaultCluster, FaultNode } from '../core/faults/fault-cluster.ts';
-import type { Fault, FaultContext } from '../core/faults/nemesis.ts';
+import type { Fault, FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 
 /** The variants that select the targets of a node-level fault. */
@@ -10,6 +11,34 @@ export const nodeVariants = ['one', 'leader', 'minority'] as const;
  * Additional variants of process faults. `majority` and `all` remove the quorum, so they run alone.
  */
 export const rareVariants = ['follower', 'majority', 'all'] as const;
+
+/** The parts of a fault from which its summary follows. */
+export type FaultParameters<Data extends JsonObject = JsonObject> = Pick<
+  Fault<Data>,
+  'variant' | 'targets' | 'data'
+>;
+
+/** What a summary may say about the cluster. */
+export type View = Pick<FaultContext, 'nodes' | 'otherNodes' | 'peers' | 'leader'>;
+
+/** Creates `choose` and `describe` of a fault that does the same thing to the process of every target. */
+export function createProcessChoice(
+  kind: string,
+  done: string,
+): Pick<Nemesis, 'choose' | 'describe'> {
+  return {
+    choose: (variant, context) => chooseProcessFault({ kind, variant, done }, context),
+    describe: ({ targets }, { leader }) => describeProcessFault(targets, leader, done),
+  };
+}
+
+function describeProcessFault(
+  targets: readonly NodeId[],
+  leader: NodeId | undefined,
+  done: string,
+): string {
+  return `${formatNodes(targets, leader)} ${done}`;
+}
 
 /** Chooses a fault that does the same thing to the process of every target. */
 export function chooseProcessFault(
@@ -21,7 +50,7 @@ export function chooseProcessFault(
   const count = variant === 'all' ? nodes.length : Math.floor(nodes.length / 2) + 1;
   const targets = alone ? rng.shuffle(named).slice(0, count).sort() : chooseNodes(variant, context);
   if (targets === null) return null;
-  const summary = `${formatNodes(targets, leader)} ${done}`;
+  const summary = describeProcessFault(targets, leader, done);
   return { kind, variant, targets, summary, data: {}, ...(alone ? { alone } : {}) };
 }
 
@@ -83,19 +112,23 @@ export function listDistinctLinks(links: readonly Link[]): Link[] {
 }
 
 /** Returns one fault with the targets of all, and these parameters. */
-export function mergeFaults(faults: readonly Fault[], data: Fault['data']): Fault | null {
+export function mergeFaults<Data extends JsonObject>(
+  faults: readonly Fault<Data>[],
+  data: Data,
+): Fault<Data> | null {
   const [first] = faults;
   const targets = [...new Set(faults.flatMap((fault) => fault.targets))];
   return first === undefined ? null : { ...first, targets, data };
 }
 
 /** Returns the nodes that can be at the other end of a target's link, in any role. */
-export function listLinkedNodes({
-  nodes,
-  otherNodes = [],
-  peers,
-}: FaultContext): readonly NodeId[] {
+export function listLinkedNodes({ nodes, otherNodes = [], peers }: View): readonly NodeId[] {
   return peers ?? [...nodes, ...otherNodes];
+}
+
+/** Whether a fault on the links among these nodes is aimed at a second role, and not at all other nodes. */
+export function isBetweenRoles(linked: readonly NodeId[], view: View): boolean {
+  return view.peers !== undefined || listLinkedNodes(view).some((node) => !linked.includes(node));
 }
 
 /** A node that has these optional capabilities. */

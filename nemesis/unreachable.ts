@@ -1,5 +1,12 @@
 import type { Nemesis } from '../core/faults/nemesis.ts';
-import { chooseNodes, formatNodes, mergeFaults, nodeVariants } from './targets.ts';
+import {
+  type FaultParameters,
+  type View,
+  chooseNodes,
+  formatNodes,
+  mergeFaults,
+  nodeVariants,
+} from './targets.ts';
 
 /** Cuts clients off from nodes that their peers can still reach. */
 export const unreachable: Nemesis = {
@@ -20,9 +27,10 @@ export const unreachable: Nemesis = {
   choose(variant, context) {
     const targets = chooseNodes(variant, context);
     if (targets === null) return null;
-    const summary = `no client reaches ${formatNodes(targets, context.leader)}`;
+    const summary = describe({ variant, targets, data: {} }, context);
     return { kind: 'unreachable', variant, targets, summary, data: {} };
   },
+  describe,
   async inject({ targets }, { network }) {
     if (network.cutClients === undefined)
       throw new Error('expected a network that can cut client links');
@@ -31,3 +39,7 @@ export const unreachable: Nemesis = {
   heal: async (_fault, { network }) => ({ ...(await network.cutClients?.([])) }),
   merge: (faults) => mergeFaults(faults, {}),
 };
+
+function describe({ targets }: FaultParameters, { leader }: View): string {
+  return `no client reaches ${formatNodes(targets, leader)}`;
+}

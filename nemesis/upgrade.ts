@@ -2,13 +2,23 @@ import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { Fault, Nemesis } from '../core/faults/nemesis.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import { rollingRestart } from './rolling.ts';
-import { type NodeWith, allNodesHave, formatNodes, requireNode, startNodes } from './targets.ts';
+import {
+  type FaultParameters,
+  type NodeWith,
+  type View,
+  allNodesHave,
+  formatNodes,
+  requireNode,
+  startNodes,
+} from './targets.ts';
+
+type UpgradeData = Readonly<{ nodes: readonly NodeId[] }>;
 
 /**
  * A rolling upgrade of all or half of the nodes, followed by a rolling downgrade. `for-good` skips
  * the downgrade.
  */
-export const upgrade: Nemesis = {
+export const upgrade: Nemesis<UpgradeData> = {
   name: 'upgrade',
   summary: 'performs a rolling upgrade to a second version, and later a rolling downgrade',
   variants: ['all', 'half', 'for-good'],
@@ -22,12 +32,14 @@ export const upgrade: Nemesis = {
     allNodesHave(cluster, 'setUpgraded')
       ? (cluster.restartObstacle ?? null)
       : 'it needs a second version: dtest run --upgrade-to name=value',
-  choose(variant, { nodes: all, leader, rng }) {
+  choose(variant, context) {
+    const { nodes: all, rng } = context;
     const count = variant === 'half' ? Math.ceil(all.length / 2) : all.length;
-    const nodes = rng.shuffle(all).slice(0, count);
-    const summary = `${formatNodes(nodes, leader)} upgraded one at a time`;
-    return { kind: 'upgrade', variant, targets: [], alone: true, summary, data: { nodes } };
+    const data = { nodes: rng.shuffle(all).slice(0, count) };
+    const summary = describe({ variant, targets: [], data }, context);
+    return { kind: 'upgrade', variant, targets: [], alone: true, summary, data };
   },
+  describe,
   inject: () => Promise.resolve({}),
   async sustain(fault, cluster, time) {
     const rollTo = (isUpgraded: boolean): Promise<number> => {
@@ -57,10 +69,12 @@ export const upgrade: Nemesis = {
 };
 
 function getTargets(
-  { data }: Fault,
+  { data }: Fault<UpgradeData>,
   cluster: FaultCluster,
 ): NodeWith<'isUpgraded' | 'setUpgraded'>[] {
-  return (data.nodes as readonly NodeId[]).map((id) =>
-    requireNode(cluster, id, 'isUpgraded', 'setUpgraded'),
-  );
+  return data.nodes.map((id) => requireNode(cluster, id, 'isUpgraded', 'setUpgraded'));
+}
+
+function describe({ data }: FaultParameters<UpgradeData>, { leader }: View): string {
+  return `${formatNodes(data.nodes, leader)} upgraded one at a time`;
 }

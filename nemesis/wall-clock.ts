@@ -1,17 +1,26 @@
 import type { FaultCluster } from '../core/faults/fault-cluster.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import type { FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import { chooseAmount } from './intensity.ts';
 import { tallyEvidence } from './tally.ts';
-import { allNodesHave, formatNodes, requireNode } from './targets.ts';
+import {
+  type FaultParameters,
+  type View,
+  allNodesHave,
+  formatNodes,
+  requireNode,
+} from './targets.ts';
 
 const stepMs = 100;
+
+type SkewData = Readonly<{ nodes: readonly NodeId[]; aheadMs: number; gain?: number }>;
 
 /**
  * Skews the wall clock, as an administrator or a time server might, and corrects it on heal.
  * Monotonic clocks are not affected. Nodes stay available, so this fault may target a majority and
  * overlap with any other fault.
  */
-export const wallClock: Nemesis = {
+export const wallClock: Nemesis<SkewData> = {
   name: 'wall-clock',
   summary:
     'makes the wall clocks of nodes jump forward or back, strobe or drift, and corrects them later',
@@ -31,13 +40,14 @@ export const wallClock: Nemesis = {
   preflight: (_cluster, _variant, { tryMechanism }) => tryMechanism('wall-clock'),
   choose(variant, context) {
     const nodes = context.named ?? chooseTargets(variant, context);
-    const { does, ...data } = chooseSkew(variant, context);
-    const summary = `wall clock of ${formatNodes(nodes, context.leader)} ${does}`;
-    return { kind: 'wall-clock', variant, targets: [], summary, data: { nodes, ...data } };
+    const data = { nodes, ...chooseSkew(variant, context) };
+    const summary = describe({ variant, targets: [], data }, context);
+    return { kind: 'wall-clock', variant, targets: [], summary, data };
   },
+  describe,
   async inject({ data }, cluster) {
-    const clocksSet = await setWallClocks(cluster, data.nodes, Number(data.aheadMs));
-    return { aheadMs: data.aheadMs ?? null, ...tallyEvidence(cluster, { clocksSet }) };
+    const clocksSet = await setWallClocks(cluster, data.nodes, data.aheadMs);
+    return { aheadMs: data.aheadMs, ...tallyEvidence(cluster, { clocksSet }) };
   },
   // A jump is reapplied too, because a node that another fault has restarted has a correct clock.
   async sustain({ variant, data }, cluster, { clock, signal }) {
@@ -47,9 +57,9 @@ export const wallClock: Nemesis = {
     for (let step = 1; ; step++) {
       await clock.sleep(isMoving ? stepMs : 10 * stepMs, signal);
       if (signal.aborted) return { clocksSet };
-      const gainedMs = (Number(data.gain ?? 0) * (clock.nowNs() - startNs)) / 1e6;
+      const gainedMs = ((data.gain ?? 0) * (clock.nowNs() - startNs)) / 1e6;
       const isRight = variant === 'strobe' && step % 2 === 1;
-      const aheadMs = isRight ? 0 : Math.round(Number(data.aheadMs) + gainedMs);
+      const aheadMs = isRight ? 0 : Math.round(data.aheadMs + gainedMs);
       // Other faults may kill and restart nodes concurrently. The next step retries.
       clocksSet += await setWallClocks(cluster, data.nodes, aheadMs).catch(() => 0);
     }
@@ -60,18 +70,10 @@ export const wallClock: Nemesis = {
   },
 };
 
-function chooseSkew(
-  variant: string,
-  context: FaultContext,
-): { does: string; aheadMs: number; gain?: number } {
-  if (variant === 'drift') {
-    const gain = chooseAmount(context, [0.01, 0.1, 1]);
-    return { does: `runs ${100 * gain} % fast`, aheadMs: 1, gain };
-  }
+function chooseSkew(variant: string, context: FaultContext): Omit<SkewData, 'nodes'> {
+  if (variant === 'drift') return { aheadMs: 1, gain: chooseAmount(context, [0.01, 0.1, 1]) };
   const aheadMs = chooseAmount(context, [1000, 3000, 10_000]);
-  if (variant === 'back') return { does: `${aheadMs / 1000} s behind`, aheadMs: -aheadMs };
-  const more = variant === 'strobe' ? ' and right again, several times a second' : '';
-  return { does: `${aheadMs / 1000} s ahead${more}`, aheadMs };
+  return { aheadMs: variant === 'back' ? -aheadMs : aheadMs };
 }
 
 function chooseTargets(variant: string, { nodes, rng }: FaultContext): readonly string[] {
@@ -82,13 +84,22 @@ function chooseTargets(variant: string, { nodes, rng }: FaultContext): readonly 
 
 async function setWallClocks(
   cluster: FaultCluster,
-  nodes: unknown,
+  nodes: readonly NodeId[],
   aheadMs: number,
 ): Promise<number> {
-  const targets = (nodes as readonly string[]).map((id) =>
-    requireNode(cluster, id, 'setWallClock'),
-  );
+  const targets = nodes.map((id) => requireNode(cluster, id, 'setWallClock'));
   let clocks = 0;
   for (const node of targets) clocks += await node.setWallClock(aheadMs);
   return clocks;
+}
+
+function describe(
+  { variant, data: { nodes, aheadMs, gain } }: FaultParameters<SkewData>,
+  { leader }: View,
+): string {
+  const subject = `wall clock of ${formatNodes(nodes, leader)}`;
+  if (gain !== undefined) return `${subject} runs ${100 * gain} % fast`;
+  if (aheadMs < 0) return `${subject} ${-aheadMs / 1000} s behind`;
+  const more = variant === 'strobe' ? ' and right again, several times a second' : '';
+  return `${subject} ${aheadMs / 1000} s ahead${more}`;
 }

@@ -5,7 +5,14 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import { hasSimulatedDisks, requireDiskControl } from './simulated-machines.ts';
 import { hasStoredData, requireStorage } from './storage.ts';
 import { isReal, tallyEvidence } from './tally.ts';
-import { chooseNodes, formatNodes, nodeVariants, startNodes } from './targets.ts';
+import {
+  type FaultParameters,
+  type View,
+  chooseNodes,
+  formatNodes,
+  nodeVariants,
+  startNodes,
+} from './targets.ts';
 
 /**
  * Restarts a node under its old identity with an empty disk, so that it has lost all its votes and
@@ -29,9 +36,10 @@ export const wipe: Nemesis = {
   choose(variant, context) {
     const targets = chooseNodes(variant, context);
     if (targets === null) return null;
-    const summary = `disk of ${formatNodes(targets, context.leader)} wiped`;
+    const summary = describe({ variant, targets, data: {} }, context);
     return { kind: 'wipe', variant, targets, summary, data: {} };
   },
+  describe,
   async inject({ targets }, cluster) {
     if (isReal(cluster)) return wipeReal(cluster, targets);
     for (const node of requireDiskControl(cluster, targets)) {
@@ -59,4 +67,8 @@ async function wipeReal(cluster: FaultCluster, targets: readonly string[]): Prom
     wipedFiles += await node.storage.wipe();
   }
   return { wiped: targets, hasData, ...tallyEvidence(cluster, { wipedFiles }) };
+}
+
+function describe({ targets }: FaultParameters, { leader }: View): string {
+  return `disk of ${formatNodes(targets, leader)} wiped`;
 }

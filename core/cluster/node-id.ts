@@ -5,3 +5,7 @@ export type NodeId = string;
 export function nodeIds(count: number): NodeId[] {
   return Array.from({ length: count }, (_, at) => `n${String(at + 1)}`);
 }
+
+export function isNodeId(text: string): boolean {
+  return /^n\d+$/u.test(text);
+}

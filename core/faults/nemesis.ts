@@ -96,7 +96,7 @@ interface PreflightContext {
 }
 
 /** A fault with its targets chosen: plain data, enough to inject it again. */
-export interface Fault {
+export interface Fault<Data extends JsonObject = JsonObject> {
   readonly kind: string;
   /** Such as `isolate-leader`, `ring` or `one`. */
   readonly variant: string;
@@ -109,12 +109,12 @@ export interface Fault {
   readonly alone?: boolean;
   /** A description for reports, such as `n3 cut off`. */
   readonly summary: string;
-  /** The remaining parameters of the injection. */
-  readonly data: JsonObject;
+  /** The remaining parameters of the injection. A value that is a node's id, such as `n3`, means that node. */
+  readonly data: Data;
 }
 
-/** One kind of fault: how to choose its targets, inject it and heal it. */
-export interface Nemesis {
+/** One kind of fault: how to choose its targets, inject it and heal it. `Data` is the type of its parameters. */
+export interface Nemesis<Data extends JsonObject = JsonObject> {
   readonly name: string;
   /** One sentence for `dtest list`. */
   readonly summary: string;
@@ -136,24 +136,29 @@ export interface Nemesis {
    */
   preflight?(cluster: FaultCluster, variant: string, context: PreflightContext): Promise<void>;
   /** Chooses the targets of a variant, or returns null if none is available. Pure. */
-  choose(variant: string, context: FaultContext): Fault | null;
+  choose(variant: string, context: FaultContext): Fault<Data> | null;
+  /**
+   * Returns the summary of a recorded fault that a replay injects, whose nodes may have moved with the
+   * leader. Default: the recorded summary or, if its nodes have moved, the variant and the nodes.
+   */
+  describe?(fault: Fault<Data>, view: Pick<FaultContext, 'nodes' | 'leader'>): string;
   /**
    * Injects the fault and verifies that it is active. Resolves with what was observed. The signal aborts
    * if the user interrupts the run.
    */
-  inject(fault: Fault, cluster: FaultCluster, signal?: AbortSignal): Promise<JsonObject>;
+  inject(fault: Fault<Data>, cluster: FaultCluster, signal?: AbortSignal): Promise<JsonObject>;
   /** Keeps acting on real nodes while the fault is active. The fault is healed when this resolves. */
-  sustain?(fault: Fault, cluster: FaultCluster, time: FaultTime): Promise<Tally>;
+  sustain?(fault: Fault<Data>, cluster: FaultCluster, time: FaultTime): Promise<Tally>;
   /**
    * Heals the fault from any state and verifies that. Idempotent. A `summary` in the result
    * replaces that of the fault in reports.
    */
-  heal(fault: Fault, cluster: FaultCluster): Promise<JsonObject>;
+  heal(fault: Fault<Data>, cluster: FaultCluster): Promise<JsonObject>;
   /**
    * Combines faults whose injections replace each other into one, so that a schedule can overlap them.
    * It gets the faults of all nemeses that have this same function, and returns null if they conflict.
    */
-  readonly merge?: (faults: readonly Fault[]) => Fault | null;
+  merge?(this: void, faults: readonly Fault<Data>[]): Fault<Data> | null;
 }
 
 /** The rules by which a plan selects a fault and its variants. */

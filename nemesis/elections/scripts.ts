@@ -24,6 +24,14 @@ import { Standings } from './standings.ts';
 import { TriggeredAmbush } from './triggered.ts';
 import type { AmbushStep } from '../../core/faults/ambush.ts';
 
+/** The parameters of an ambush. Those that wait for events or make handovers have more, which they validate. */
+export interface AmbushData extends JsonObject {
+  readonly cutMs?: number;
+  readonly holds?: boolean;
+  readonly nodes?: readonly NodeId[];
+  readonly seed?: number;
+}
+
 type Script = (context: AmbushContext) => Promise<void>;
 
 const scripts: Readonly<Record<string, Script>> = {
@@ -59,7 +67,7 @@ export const checkScript: NonNullable<Nemesis['preflight']> = async (
 
 /** Runs an ambush against whichever node leads now, and counts the situations that it created. */
 export async function runScript(
-  fault: Fault,
+  fault: Fault<AmbushData>,
   cluster: FaultCluster,
   { run, clock: trueClock, signal }: FaultTime,
 ): Promise<Tally> {
@@ -79,7 +87,7 @@ export async function runScript(
     tally[situation] = (tally[situation] ?? 0) + 1;
   };
 
-  const rng = rngOf(Number(fault.data.seed ?? 0));
+  const rng = rngOf(fault.data.seed ?? 0);
   // The simulator repeats the script until the fault ends, instead of simulating an idle cluster.
   do {
     const standings = new Standings(run, clock);
@@ -98,7 +106,10 @@ export async function runScript(
 }
 
 /** Undoes what a failed ambush may have left, and returns what the ambush did. */
-export async function healScript(fault: Fault, cluster: FaultCluster): Promise<JsonObject> {
+export async function healScript(
+  fault: Fault<AmbushData>,
+  cluster: FaultCluster,
+): Promise<JsonObject> {
   await cluster.network.hold?.end();
   await cluster.network.apply({ cut: [] });
   if (fault.variant === 'second-election') {
@@ -115,8 +126,8 @@ export function describeSteps(steps: readonly AmbushStep[], ifNone: string): Jso
 }
 
 /** An ambush that was recorded in the simulator names no nodes. */
-function listVoters({ data }: Fault, { nodes }: FaultCluster): readonly NodeId[] {
-  return (data.nodes as readonly NodeId[] | undefined) ?? nodes.map(({ id }) => id);
+function listVoters({ data }: Fault<AmbushData>, { nodes }: FaultCluster): readonly NodeId[] {
+  return data.nodes ?? nodes.map(({ id }) => id);
 }
 
 function fromTrigger(variant: ElectionVariant, leaderCount: number): Script {

@@ -15,7 +15,7 @@ import { QuorumWalk } from './walk.ts';
 const stepsByFault = new WeakMap<Fault, AmbushStep[]>();
 
 /** Returns null unless the nodes are a quorum that can spare one of them. */
-export function chooseHandovers(context: FaultContext): Fault | null {
+export function chooseHandovers(context: FaultContext): Fault<Readonly<HandoverData>> | null {
   const { rng, nodes, otherNodes = [], maxAfflicted, isQuorum = true } = context;
   const cutSize = Math.min(maxAfflicted, Math.floor((nodes.length - 1) / 2));
   if (!isQuorum || cutSize < 1) return null;

@@ -1,7 +1,14 @@
 import { expect, it } from 'vitest';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import { nemeses } from '../../nemesis/index.ts';
+import { kill } from '../../nemesis/kill.ts';
 import { moveFault } from './fault-nodes.ts';
 
-const kill = {
+const nodes = nodeIds(5);
+const stay = (node: string): string => node;
+const killed = {
   kind: 'kill',
   variant: 'minority',
   targets: ['n1', 'n2'],
@@ -14,14 +21,52 @@ it.each([
   ['n2', 'n1, n2 (leader) killed'],
   ['n3', 'n1, n2 killed'],
 ])('a recorded fault labels the current leader, %s', (leader, summary) => {
-  expect(moveFault(kill, (node) => node, [leader])).toEqual({ ...kill, summary });
+  expect(moveFault(killed, kill, stay, { nodes, leaders: [leader] })).toEqual({
+    ...killed,
+    summary,
+  });
 });
 
 it('the nodes in the parameters of a fault move with its targets', () => {
   const data = { cut: [{ from: 'n1', to: 'n2' }], file: 'n1.log' };
-  expect(moveFault({ ...kill, data }, (node) => `${node}0`, [])).toMatchObject({
+  expect(
+    moveFault({ ...killed, data }, kill, (node) => `${node}0`, { nodes, leaders: [] }),
+  ).toMatchObject({
     targets: ['n10', 'n20'],
     summary: 'n10, n20 killed',
     data: { cut: [{ from: 'n10', to: 'n20' }], file: 'n1.log' },
   });
 });
+
+it('a fault that cannot describe itself keeps its summary only while it stays on its nodes', () => {
+  const view = { nodes, leaders: [] };
+  expect(moveFault(killed, {} as Nemesis, stay, view).summary).toBe(killed.summary);
+  expect(moveFault(killed, {} as Nemesis, (node) => `${node}0`, view).summary).toBe(
+    'kill:minority of n10, n20',
+  );
+});
+
+// Longer names keep the order of the nodes, so that the same seed makes the same choices.
+it.each(Object.values(nemeses))(
+  'a moved $name is the fault that its seed chooses on the new nodes',
+  (nemesis) => {
+    const move = (node: string): string => `${node}0`;
+    const choose = (variant: string, seed: number, name: typeof move) =>
+      nemesis.choose(variant, {
+        nodes: nodes.map(name),
+        leader: name('n2'),
+        afflicted: new Set(),
+        maxAfflicted: 2,
+        rng: rngOf(seed),
+      });
+    const view = { nodes: nodes.map(move), leaders: [move('n2')] };
+    for (const variant of nemesis.variants) {
+      for (let seed = 0; seed < 10; seed++) {
+        const recorded = choose(variant, seed, stay);
+        expect(recorded && moveFault(recorded, nemesis, move, view)).toEqual(
+          choose(variant, seed, move),
+        );
+      }
+    }
+  },
+);

@@ -1,6 +1,6 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import type { Fault } from '../../core/faults/nemesis.ts';
-import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
+import { type NodeId, isNodeId } from '../../core/cluster/node-id.ts';
 
 export type NodeMap = (node: NodeId) => NodeId;
 
@@ -14,19 +14,25 @@ export function listNamedNodes({ targets, data }: Pick<Fault, 'targets' | 'data'
   return [...nodes];
 }
 
-/** Returns the same fault on other nodes. Its summary labels those that lead now. */
-export function moveFault(fault: Fault, move: NodeMap, leaders: readonly NodeId[]): Fault {
-  const targets = fault.targets.map(move);
-  const summary = fault.summary.replaceAll(/\b(n\d+)( \(leader\))?/gu, (_, old: NodeId, label) => {
-    const node = move(old);
-    const isLabeled = leaders.includes(node) && (label !== undefined || targets.includes(node));
-    return isLabeled ? `${node} (leader)` : node;
-  });
-  return { ...fault, targets, summary, data: mapNodes(fault.data, move) as JsonObject };
+/** Returns the same fault on other nodes, with a summary of what it does now. */
+export function moveFault(
+  fault: Fault,
+  nemesis: Nemesis,
+  move: NodeMap,
+  { nodes, leaders }: Readonly<Record<'nodes' | 'leaders', readonly NodeId[]>>,
+): Fault {
+  const data = mapNodes(fault.data, move) as JsonObject;
+  const moved = { ...fault, targets: fault.targets.map(move), data };
+  const leader = leaders.find((node) => moved.targets.includes(node)) ?? leaders[0];
+  const described = nemesis.describe?.(moved, { nodes, leader });
+  if (described !== undefined) return { ...moved, summary: described };
+  if (listNamedNodes(fault).every((node) => move(node) === node)) return moved;
+  const named = moved.targets.length > 0 ? moved.targets : listNamedNodes(moved);
+  return { ...moved, summary: `${fault.kind}:${fault.variant} of ${named.join(', ')}` };
 }
 
 function mapNodes(value: Json, move: NodeMap): Json {
-  if (typeof value === 'string') return /^n\d+$/u.test(value) ? move(value) : value;
+  if (typeof value === 'string') return isNodeId(value) ? move(value) : value;
   if (Array.isArray(value)) return value.map((each: Json) => mapNodes(each, move));
   if (!isObject(value)) return value;
   const entries = Object.entries(value);

@@ -42,7 +42,8 @@ export class Placement {
     // Which nodes are members does not move with the leader.
     const hasSpares = (observer.members() ?? cluster.nodes).length < cluster.nodes.length;
     const isLiteral = hasSpares && nemesis.effects?.needsQuorumToHeal === true;
-    return moveFault(planned.fault, isLiteral ? (node) => node : move, observer.leaders());
+    const view = { nodes: cluster.nodes.map(({ id }) => id), leaders: observer.leaders() };
+    return moveFault(planned.fault, nemesis, isLiteral ? (node) => node : move, view);
   }
 
   #follow(former: NodeId, leaders: readonly NodeId[], active: readonly ChosenFault[]): NodeMap {

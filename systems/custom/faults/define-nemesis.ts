@@ -1,4 +1,5 @@
 import { worldTraits } from '../../../core/cluster/world-traits.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { type Mechanism, mechanismNames } from '../../../core/cluster/mechanism.ts';
 import { type Shape, assertShape, shapes } from '../../../core/options/definitions.ts';
 import type { FaultCluster } from '../../../core/faults/fault-cluster.ts';
@@ -78,6 +79,7 @@ export function defineNemesis(definition: NemesisDefinition): Nemesis {
       if (uses.includes('pause')) await tryMechanism('pause');
     },
     choose: (variant, context) => chooseTargets(definition, variant, context),
+    describe: (fault, { leader }) => describe(fault, leader),
     inject(fault, cluster, interruption) {
       const injection = createInjection(fault, uses);
       injections.set(fault, injection);
@@ -173,6 +175,7 @@ export function assertNemesis(nemesis: Nemesis): void {
       selection: shapes.object,
       requires: shapes.object,
       effects: shapes.object,
+      describe: shapes.function,
       preflight: shapes.function,
       sustain: shapes.function,
     },
@@ -199,8 +202,18 @@ function chooseTargets(
       ? { kind: name, variant, targets: [], ...(changesLinks && { alone: true }) }
       : chooseProcessFault({ kind: name, variant, done: '' }, context);
   if (fault === null) return null;
-  const of = variant === 'cluster' ? '' : ` of ${formatNodes(fault.targets, context.leader)}`;
-  return { ...fault, summary: `${name}${of}`, data: { seed: context.rng.int(0, 2 ** 31) } };
+  return {
+    ...fault,
+    summary: describe(fault, context.leader),
+    data: { seed: context.rng.int(0, 2 ** 31) },
+  };
+}
+
+function describe(
+  { kind, targets }: Pick<Fault, 'kind' | 'targets'>,
+  leader: NodeId | undefined,
+): string {
+  return targets.length === 0 ? kind : `${kind} of ${formatNodes(targets, leader)}`;
 }
 
 /** For each ability, what it needs of a world, and a bundled fault that needs the same of a system. */
