@@ -107,16 +107,30 @@ const hostAccess = [
 ];
 
 // Only the session and the wrappers of worlds start a world.
-const worldStarters = [
-  'runner/session.ts',
-  'commands/shared/runs/{local-fallback,node-data}.ts',
-  'plan/worlds/worlds.ts',
-];
+const worldStarters = ['runner/session.ts', 'commands/shared/runs/node-data.ts'];
+// These also choose one.
+const worldWrappers = ['commands/shared/runs/local-fallback.ts', 'plan/worlds/worlds.ts'];
 const worldStart = {
   selector:
     "MemberExpression[property.name='start']:matches([object.name=/world$/i], [object.property.name=/world$/i], [object.callee.name=/world$/i])",
   message: 'Use openSession of runner/session.ts, so that every command watches its nodes alike.',
 };
+
+// Only the worlds and the code that chooses one know them by name.
+const worldChoosers = ['worlds/**', 'docker/**', 'plan/worlds/**'];
+const worldPaths = ['name', 'property.name', 'object.name', 'object.property.name', 'callee.name'];
+const isWorld = (node: string): string =>
+  `:matches(${worldPaths.map((path) => `[${node}.${path}=/world(name)?$/i]`).join(', ')})`;
+const worldName = 'Literal[value=/^(?!auto$)[a-z]/]';
+const worldComparisons = [
+  `BinaryExpression[operator=/^[!=]==$/][left.operator!='typeof']:matches(${isWorld('left')}, ${isWorld('right')}) > ${worldName}`,
+  `SwitchStatement${isWorld('discriminant')} > SwitchCase > ${worldName}`,
+  `CallExpression[callee.property.name='includes'][callee.object.type='ArrayExpression']${isWorld('arguments.0')}`,
+].map((selector) => ({
+  selector,
+  message:
+    'Ask for a trait or a mechanism of core/cluster/world-table.ts, so that a new world needs no change here.',
+}));
 
 const outsideProduct = ['scripts/**', 'examples/**', '**/*.test.ts', '**/testing/**'];
 
@@ -145,7 +159,6 @@ const syntaxRules = [
   'typescript/no-extra-non-null-assertion',
   'typescript/no-extraneous-class',
   'typescript/no-inferrable-types',
-  'typescript/no-invalid-void-type',
   'typescript/no-misused-new',
   'typescript/no-namespace',
   'typescript/no-non-null-asserted-nullish-coalescing',
@@ -229,6 +242,7 @@ export default defineConfig({
     'max-lines': ['error', { max: 500, skipBlankLines: true, skipComments: true }],
     'max-lines-per-function': ['error', { max: 80, skipBlankLines: true, skipComments: true }],
     'no-console': 'error',
+    'typescript/no-invalid-void-type': ['error', { allowAsThisParameter: true }],
     'no-useless-rename': 'error',
     'object-shorthand': ['error', 'properties'],
     'no-restricted-globals': ['error', ...globalsOfPages],
@@ -301,10 +315,22 @@ export default defineConfig({
     {
       files: ['**/*.ts'],
       excludeFiles: ['core/host/{files,platform,open-file}.ts', ...outsideProduct],
+      rules: {
+        'eslint-js/no-restricted-syntax': ['error', ...hostAccess, worldStart, ...worldComparisons],
+      },
+    },
+    // An override replaces all options of a rule, so each combination of exceptions needs its own.
+    {
+      files: worldChoosers,
+      excludeFiles: outsideProduct,
       rules: { 'eslint-js/no-restricted-syntax': ['error', ...hostAccess, worldStart] },
     },
     {
       files: worldStarters,
+      rules: { 'eslint-js/no-restricted-syntax': ['error', ...hostAccess, ...worldComparisons] },
+    },
+    {
+      files: worldWrappers,
       rules: { 'eslint-js/no-restricted-syntax': ['error', ...hostAccess] },
     },
     { files: inPages, rules: { 'no-restricted-globals': 'off' } },

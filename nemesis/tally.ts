@@ -1,4 +1,5 @@
 import type { FaultCluster, FaultNode } from '../core/faults/fault-cluster.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import type { JsonObject } from '../core/json.ts';
 import { type Tally, sumTallies } from '../core/cluster/real-node.ts';
 
@@ -7,7 +8,8 @@ import { type Tally, sumTallies } from '../core/cluster/real-node.ts';
  * counted.
  */
 export function isReal({ world }: FaultCluster): boolean {
-  return world === 'local' || world === 'docker' || world === 'kubernetes';
+  const { hasRealProcesses, startsNodes } = worldTraits[world];
+  return hasRealProcesses && startsNodes;
 }
 
 /**

@@ -215,7 +215,9 @@ function draftDefaultFaults(
     (targets('partition') || targets('kill'));
   // dtest cannot see whether an existing cluster stores its data.
   const restarts =
-    targets('kill') && context.world !== 'existing' && system.traits?.fullRestart !== false;
+    targets('kill') &&
+    worldTraits[context.world].startsNodes &&
+    system.traits?.fullRestart !== false;
   // Roles have more kinds of faults to get through.
   const intervalMs = isByRole && isTargeted ? context.intervalMs / 2 : context.intervalMs;
   const options = { ...toPlanOptions(kinds, context), intervalMs };
@@ -243,14 +245,15 @@ function createScope(context: FaultPlanContext): NemesisScope {
     mode,
     topology: { nodes, roles: system.traits?.roles },
     databases: system.launch.databases,
-    isProtocol: world === 'sim' && system.launch.isUserProgram !== true,
+    isProtocol: worldTraits[world].hasVirtualTime && system.launch.isUserProgram !== true,
     aims: swarm?.isWide === true,
     hasNoLeader: system.traits?.hasNoLeader === true,
-    hasPacketLinks: () => world === 'local' && usesNamespaces(system),
+    hasPacketLinks: () =>
+      worldTraits[world].namespaceMechanisms !== undefined && usesNamespaces(system),
     outside: (kind) => findViolatedAssumption(system, kind, settings),
     impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),
     whyVariantImpossible: (fault) =>
-      (world === 'sim' ? whySimulatedFaultUnsupported(system, fault) : null) ??
+      (worldTraits[world].hasVirtualTime ? whySimulatedFaultUnsupported(system, fault) : null) ??
       whyFaultErasesMemory(system, fault),
     usual: workload.defaultFaults,
   };

@@ -1,5 +1,6 @@
 // Plans the workload `api`, whose faults come one at a time, between its requests or within one.
 import { isCrash, roundMs } from './observations/transcript.ts';
+import { listWorldsWith, worldTraits } from '../core/cluster/world-traits.ts';
 import { UsageError } from '../core/failure.ts';
 import { type Rng, rngOf } from '../core/math/rng.ts';
 import type { Plan, PlannedFault } from '../core/run/run.ts';
@@ -30,11 +31,13 @@ function adaptSystem(system: System): System {
   const checkOwn = (world: WorldName): string | null => constraints?.checkWorld?.(world) ?? null;
   const checkWorld = (world: WorldName): string | null => {
     const need = 'the workload api needs nodes without a route out, and containers have one';
-    const isolated = (['sim', 'local'] as const).filter((each) => checkOwn(each) === null);
+    const isolated = listWorldsWith(
+      ({ startsNodes, runsImages }) => startsNodes && !runsImages,
+    ).filter((each) => checkOwn(each) === null);
     // The system's own advice would lead back to Docker.
     if (isolated.length === 0)
       return `${need}; add a \`command\` that starts the program on this machine, or remove \`api\``;
-    return world === 'kubernetes' || world === 'docker'
+    return worldTraits[world].runsImages
       ? `${need}; use --world ${isolated.join(' or ')}`
       : checkOwn(world);
   };
@@ -65,11 +68,11 @@ function listUsualFaults({ system: { traits, extensions }, world, nodes }: Fault
     ...(nodes > 1 || !mayRestartAll ? ['one'] : []),
     ...(mayRestartAll ? ['all'] : []),
   ];
-  const kinds = world === 'sim' ? ['kill', 'stop', 'power'] : ['kill', 'stop'];
+  const kinds = worldTraits[world].hasVirtualTime ? ['kill', 'stop', 'power'] : ['kill', 'stop'];
   return [
     ...kinds.flatMap((kind) => variants.map((variant) => `${kind}:${variant}`)),
     ...(extensions?.nemeses ?? []).map(({ name }) => name),
-    ...(world === 'sim' ? ['ambush:kill', 'ambush:power'] : []),
+    ...(worldTraits[world].hasVirtualTime ? ['ambush:kill', 'ambush:power'] : []),
   ];
 }
 
@@ -123,7 +126,7 @@ function finishPlan(
   { concurrency = 1 }: { readonly concurrency?: number | undefined },
 ): Plan {
   const { world, viaBalancer, mode, conditions } = plan;
-  if (world === 'existing') {
+  if (!worldTraits[world].startsNodes) {
     throw new UsageError(
       'expected a cluster that dtest starts, because the workload api sends every request that its description has; remove `addresses`',
     );

@@ -1,5 +1,6 @@
 // Tries the workloads that have a procedure of their own, each by a run without faults.
 import { messageOf } from '../../core/message-of.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Parts, listSupportedWorkloads, resolveParts } from '../../plan/registry/parts.ts';
 import { prepareTest, resolveWithParts } from '../../plan/resolve-test.ts';
 import { whyWorldUnsupported } from '../../plan/worlds/compatibility.ts';
@@ -40,7 +41,9 @@ async function runTrial(
 ): Promise<TrialResult> {
   // `run` would choose local processes too, where the client has got Docker.
   const isMoved =
-    getProcedure(parts.workload).needs.isolation && !isWorldNamed && world.name === 'docker';
+    getProcedure(parts.workload).needs.isolation &&
+    !isWorldNamed &&
+    worldTraits[world.name].runsImages;
   const worldName = isMoved ? 'local' : world.name;
   const obstacle = whyWorldUnsupported(parts.system, worldName);
   if (obstacle !== null) return { came: obstacle, result: 'wrong' };

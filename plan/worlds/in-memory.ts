@@ -1,5 +1,5 @@
 import type { WorldName } from '../../core/cluster/cluster.ts';
-import { listFaultsInAll } from '../faults-in-all.ts';
+import { listFaultsInAll } from './faults-in-all.ts';
 import { listDeclaredClasses } from '../../core/faults/fault-action.ts';
 import { isHandover } from '../../core/faults/handover.ts';
 import type { System } from '../../core/system/system.ts';

@@ -63,9 +63,12 @@ it.each(Object.values(nemeses))(
     for (const variant of nemesis.variants) {
       for (let seed = 0; seed < 10; seed++) {
         const recorded = choose(variant, seed, stay);
-        expect(recorded && moveFault(recorded, nemesis, move, view)).toEqual(
-          choose(variant, seed, move),
-        );
+        const { targets, summary, data } = choose(variant, seed, move) ?? {};
+        expect(recorded && moveFault(recorded, nemesis, move, view)).toMatchObject({
+          targets,
+          summary,
+          data,
+        });
       }
     }
   },

@@ -1,6 +1,6 @@
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { worldNames } from '../../core/cluster/world-traits.ts';
-import { listFaultsInAll } from '../../plan/faults-in-all.ts';
+import { listFaultsInAll } from '../../plan/worlds/faults-in-all.ts';
 import { ambush } from '../../nemesis/ambush.ts';
 import { faultAliases, faultGroups } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';

@@ -84,6 +84,11 @@ const exceptions: readonly Exception[] = [
     reason: 'Its variants cause different classes of faults, which no public declaration can say.',
   },
   {
+    files: ['nemesis/tally.ts'],
+    imports: ['worldTraits'],
+    reason: 'It tells whether nodes are real, which any fault can also see in its `FaultContext`.',
+  },
+  {
     files: ['nemesis/kill.ts'],
     imports: ['hasNames'],
     reason: "Only Docker can withdraw a node's names, through a helper that is not promised.",

@@ -1,4 +1,5 @@
 import { messageOf } from '../../../core/failure.ts';
+import { worldTraits } from '../../../core/cluster/world-traits.ts';
 import type { Plan } from '../../../core/run/run.ts';
 import { pointLatestAt } from '../../../results/latest.ts';
 import type { ProgressOptions } from '../../../plan/options/progress-options.ts';
@@ -69,7 +70,8 @@ export function createRecordingPool(options: RecordingOptions): RecordingPool {
     }
     const error = result.kind === 'failed' ? result.error : new Error(describeTaskFailure(result));
     // An existing cluster may still have a fault, and must get no further ones.
-    const isFatal = signal?.aborted !== true && (paths.length === 0 || plan.world === 'existing');
+    const isFatal =
+      signal?.aborted !== true && (paths.length === 0 || !worldTraits[plan.world].startsNodes);
     if (isFatal || !(error instanceof RunAborted)) throw error;
     paths.push(error.path);
     return { ...createAbortedResult(messageOf(error.cause)), path: error.path };
