@@ -333,7 +333,9 @@ describe('choice of checker', () => {
 
   it('suggests next steps', async () => {
     const { text } = await checkFiles([file("it's", stale)], checkFlagsFor({ command: '' }));
-    expect(text).toContain(`next: dtest check '${join(directory, "it'\\''s")}' --json shows all`);
+    expect(text).toContain(
+      `next: dtest check '${join(directory, "it'\\''s")}' --json   # shows all`,
+    );
     expect(text).toContain('next: --model NAME and --init JSON choose another model');
   });
 

@@ -56,7 +56,7 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
       : '--model NAME and --init JSON choose another model (dtest list models)';
   const name = file === standardInput ? '-' : shellQuote(file);
   const base = typed.startsWith('dtest check ') ? typed : `dtest check ${name}`;
-  const all = `${file === standardInput ? '' : `${base} `}--json shows all of the evidence`;
+  const all = `${file === standardInput ? '' : `${base} `}--json   # shows all of the evidence`;
   const choices = ((verdict.details?.choices ?? []) as readonly Choice[]).map(
     ({ condition, flags }) =>
       flags === '--write-mapping' && base.includes(' --mapping')
@@ -77,7 +77,7 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
   if (verdict.checker === 'input') {
     const advice = (verdict.details?.advice ?? []) as readonly string[];
     if (advice.length > 0) return [[base, ...advice].join(' ')];
-    return [`${base} --explain-input shows how the records were understood`];
+    return [`${base} --explain-input   # shows how the records were understood`];
   }
   if (verdict.valid === 'valid' || operations === 0) return [];
   return [

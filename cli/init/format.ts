@@ -30,8 +30,8 @@ export function formatInitResult({
       ? []
       : [`  note     the simulator cannot run this file: ${notSimulated}`]),
     '',
-    `next  ${program} try${named}${where} --apply   test the guesses, and correct the file`,
-    `then  ${program} run${named}${where}   test it with fault injection`,
+    `next  ${program} try${named}${where} --apply   # test the guesses, and correct the file`,
+    `then  ${program} run${named}${where}   # test it with fault injection`,
   ].join('\n');
 }
 
