@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { defineSystem, http } from '../../index.ts';
+import { defineChecker, defineSystem, defineWorkload, generators, http } from '../../index.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 import { trySystem } from '../try/try-system.ts';
@@ -53,6 +53,33 @@ it('no command writes to a key of an existing row', async () => {
   expect(Math.min(...written())).toBeGreaterThanOrEqual(1e9);
 });
 
+it('a generator that counts its keys from 0 writes to no existing row', async () => {
+  const { system, written } = shopWith(range(0, 50));
+  const counting = defineWorkload({
+    name: 'counting',
+    operations: ['store'],
+    generator: () =>
+      generators.stateful({
+        init: 0,
+        next: (key) => ({ op: { op: 'store', key, value: 1 }, state: key + 1 }),
+      }),
+    checker: defineChecker({ name: 'any', check: () => ({ valid: true, summary: 'anything' }) }),
+  });
+  // Without `read`, dtest cannot see that a key is in use.
+  const client = http({ store: 'PUT /kv/{key} {"value": {value}}' });
+  const options = { ...calm, workload: 'counting', store, ops: 20 };
+  await runWithoutReports({ ...options, system: { ...system, client, workloads: [counting] } });
+  expect(written()).toHaveLength(20);
+  expect(Math.min(...written())).toBeGreaterThanOrEqual(1e9);
+});
+
+it('a run refuses an update without a key on nodes that it would start', async () => {
+  const client = http({ enqueue: 'POST /jobs {value}', dequeue: 'POST /jobs/take' });
+  const system = defineSystem({ name: 'jobs', command: 'false', client });
+  const running = runWithoutReports({ ...calm, system, store, workload: 'queue' });
+  await expect(running).rejects.toThrow('enqueue and dequeue could change data');
+});
+
 it('a run refuses an update without a key in an existing cluster, before it sends one', async () => {
   const requests: string[] = [];
   await using server = createServer(({ url = '' }, response) => {
@@ -66,7 +93,7 @@ it('a run refuses an update without a key in an existing cluster, before it send
     client: http({ enqueue: 'POST /jobs/{key} {value}', dequeue: 'POST /jobs/take' }),
   });
   const running = runWithoutReports({ system, store, workload: 'queue', nemesis: 'none' });
-  await expect(running).rejects.toThrow('dequeue would change data that dtest did not create');
+  await expect(running).rejects.toThrow('dequeue could change data that dtest did not create');
   expect(requests).toEqual([]);
 });
 
@@ -78,7 +105,7 @@ it('a run calls no function of an existing cluster that updates without naming i
     client: { read: () => calls.push('read'), write: ({ value }) => calls.push(value) },
   });
   const running = runWithoutReports({ system, store, workload: 'rw', nemesis: 'none' });
-  await expect(running).rejects.toThrow('write would change data that dtest did not create');
+  await expect(running).rejects.toThrow('write could change data that dtest did not create');
   expect(calls).toEqual([]);
 });
 
@@ -89,5 +116,5 @@ it('a numeric key cannot keep an update apart from the data of an existing clust
     client: http({ read: 'GET /{key}', write: 'PUT /rows {"id": {numericKey}, "value": {value}}' }),
   });
   const running = runWithoutReports({ system, store, workload: 'rw', nemesis: 'none' });
-  await expect(running).rejects.toThrow('write would change data that dtest did not create');
+  await expect(running).rejects.toThrow('write could change data that dtest did not create');
 });

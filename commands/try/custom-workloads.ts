@@ -26,7 +26,7 @@ export async function tryCustomWorkloads(trial: Trial, node: Node): Promise<read
     trial.signal?.throwIfAborted();
     const workload = createCustomWorkload(definition);
     const canKill = whyRestartUnsupported(trial) === null;
-    // Without new keys, a second attempt would not start from the initial state.
+    // Without new keys, or with objects that a generator names in its values, a second attempt would not start from the initial state.
     const isOnce =
       workload.hasCustomGenerator === true ||
       trial.system.driver.ignoresKeys?.(workload.operations) === true;
@@ -110,8 +110,8 @@ async function perform(
   const rng = rngOf(1, workload.name);
   const send = async (op: Op, stage?: OpStage): Promise<readonly HistoryEvent[]> => {
     const { key = 0 } = op;
-    // A custom generator may name objects that exist, so a run keeps its keys too.
-    if (!keys.has(key) && workload.hasCustomGenerator !== true) keys.set(key, trial.freshKey());
+    if (!keys.has(key))
+      keys.set(key, typeof key === 'string' ? String(trial.freshKey()) : trial.freshKey());
     const outcome = await invokeOnce(trial, node, { ...op, key: keys.get(key) ?? key });
     if (outcome.phase !== 'ok')
       failures.set(op.op, `${formatRequest(op.op, op.value)} → ${formatOutcome(outcome)}`);

@@ -175,7 +175,7 @@ const withObjects = {
 
 it.concurrent.each([
   ['a queue and a lock', withObjects, 4],
-  ['a service without keys', { client: keyless }, 2],
+  ['a service without keys', { client: keyless, hasKeys: false }, 2],
 ])('checks %s across nodes and after a restart', async (_, fields, count) => {
   const result = await tried({ ...copies(), ...fields });
   expect(listProblems(result)).toEqual([]);
@@ -194,7 +194,11 @@ it.concurrent.each([
       'enqueue, kill',
     ],
   ],
-  ['a service without keys', { client: keyless }, ['rw: write through', 'cut all', 'write, kill']],
+  [
+    'a service without keys',
+    { client: keyless, hasKeys: false },
+    ['rw: write through', 'cut all', 'write, kill'],
+  ],
 ])('finds unconnected nodes and lost data of %s', async (_, fields, checks) => {
   const result = await tried({ ...copies({ FORGETS: '1', ALONE: '1' }), ...fields });
   expect(listProblems(result)).toEqual(checks.map((did): unknown => expect.stringContaining(did)));

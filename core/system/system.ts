@@ -62,6 +62,8 @@ export interface Driver {
    * Undefined if that will be known only after one of them has been sent.
    */
   ignoresKeys?(operations: readonly OpName[]): boolean | undefined;
+  /** @internal Finds the updates that ignore their key, so that `ignoresKeys` knows before one is sent. */
+  readonly rehearseUpdates?: (() => void) | undefined;
   /** @internal Whether `acquire` does not pass on the duration of the lease that it is given. */
   readonly ignoresLease?: boolean;
   /** Whether `inspect` reports which nodes lead. Absent for bundled systems, whose invariants cover elections. */

@@ -76,7 +76,7 @@ const topologies = {
   quorum: { store: 'quorum', nodes: 3 },
   standby: { store: 'shared-disk', roles: { pair: { nodes: 2, standby: true } } },
   peers: { store: 'peers', nodes: 3 },
-  keyless: { store: 'disk', nodes: 1 },
+  keyless: { store: 'disk', nodes: 1, hasKeys: false },
 } as const;
 
 function createClient({ bodies }: Subject, shape: Shape) {

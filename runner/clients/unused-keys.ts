@@ -43,7 +43,7 @@ const outagePollMs = 200;
 export interface KeyOptions extends ConnectOptions {
   readonly system: System;
   readonly cluster: Cluster;
-  readonly workload?: Pick<Workload, 'operations' | 'probe' | 'hasCustomGenerator'> | undefined;
+  readonly workload?: Pick<Workload, 'operations' | 'probe'> | undefined;
   /** Chooses among the ranges. */
   readonly rng: Rng;
   /** A simulation changes no real data. Default: false. */
@@ -105,22 +105,27 @@ export function shiftKey(key: Key, firstKey: number): Key {
 }
 
 /**
- * Throws if an update would reach an object that the users of an existing cluster may own. Only a
- * key gets the prefix that keeps dtest's data apart from theirs.
+ * Throws if an update would reach an object that dtest did not create. Any real node may keep its data
+ * in a database that outlives it, and only a key keeps dtest's data apart from what is there.
  */
 export function assertUpdatesHaveKeys(
-  system: System,
+  { driver, traits = {} }: System,
   world: WorldName,
   { operations, reads = ['read'] }: Pick<Workload, 'operations' | 'reads'>,
 ): void {
-  if (worldTraits[world].startsNodes || system.traits?.declaresKeys === true) return;
+  const { hasRealProcesses, startsNodes } = worldTraits[world];
+  const startsEmpty = startsNodes && (traits.mayHoldOldKeys !== true || traits.isInMemory === true);
+  if (!hasRealProcesses || startsEmpty || traits.declaresKeys === true) return;
+  driver.rehearseUpdates?.();
+  // A new identifier replaces nothing. In an existing cluster, it would still lack the run's prefix.
+  const harmless = startsNodes ? [...reads, 'generate'] : reads;
   const keyless = operations.filter(
-    (op) => !reads.includes(op) && system.driver.ignoresKeys?.([op]) === true,
+    (op) => !harmless.includes(op) && driver.ignoresKeys?.([op]) === true,
   );
   if (keyless.length === 0) return;
   throw new UsageError(
-    `expected every update of an existing cluster to have a key, but ${keyless.join(' and ')} would change data that dtest did not create. ` +
-      'Put {key} into the request, or `key` into the function, or set `hasKeys: true` if the update is harmless. If the service has only one object, and dtest may destroy its content, set `hasKeys: false`',
+    `expected every update to have a key, but ${keyless.join(' and ')} could change data that dtest did not create. ` +
+      'Put {key} into the request, or read `key` in the function, or set `hasKeys: true` if the update is harmless. If the service has only one object, and dtest may destroy its content, set `hasKeys: false`',
   );
 }
 
@@ -175,16 +180,13 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
   );
 }
 
-/**
- * Lists the starts of the ranges to try. A simulation prefers the keys of its history, and a custom
- * generator those that its author chose.
- */
-function listCandidates({ rng, isSimulated, workload }: KeyOptions): readonly number[] {
+/** Lists the starts of the ranges to try. A simulation prefers the keys of its history. */
+function listCandidates({ rng, isSimulated }: KeyOptions): readonly number[] {
   const drawn = Array.from(
     { length: maxRanges },
     () => keysPerRun * rng.int(runKeys.min / keysPerRun, runKeys.max / keysPerRun),
   );
-  return isSimulated === true || workload?.hasCustomGenerator === true ? [0, ...drawn] : drawn;
+  return isSimulated === true ? [0, ...drawn] : drawn;
 }
 
 function listSampledKeys(firstKey: number, options: KeyOptions): readonly number[] {

@@ -72,8 +72,6 @@ export async function checkStart(context: ClusterContext): Promise<Start | Faile
     return { notReady, baseline, crashes, logEnds };
   }
 
-  // A function that names `key` shows whether it reads that argument only once the baseline has called it.
-  assertUpdatesHaveKeys(system, plan.world, workload);
   // A power failure should hit what clients wrote, not the installation.
   for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
   const distances = plan.geography && (await placeNodes(cluster, plan.geography, listener));

@@ -86,6 +86,7 @@ export function createDriver(
       definition.hasKeys === undefined && clients.keyUse !== undefined
         ? clients.keyUse.ignoresKeys(operations)
         : definition.hasKeys === false,
+    rehearseUpdates: clients.rehearse,
     ignoresLease: ignoresLease(definition),
     reportsLeader: hasLeader(definition),
     ...(api && { api: createApiDriver(api, directory, headers) }),
@@ -149,6 +150,8 @@ interface Clients {
   readonly operations: Driver['operations'];
   /** Absent if dtest cannot tell which operations use their key. */
   readonly keyUse?: KeyUse;
+  /** Finds out which functions use their key, before any is called. */
+  readonly rehearse?: () => void;
   /** Why no operation can succeed, whatever the nodes do, or null. */
   whyUnavailable?(): string | null;
   /** Prepares a simulation for the client and the hooks. */
@@ -167,9 +170,10 @@ export function createClients(
 ): Clients {
   const isExisting = addresses !== undefined;
   if (!('kind' in client)) {
-    const keyUse = isExisting ? KeyUse.ofSources(client) : new KeyUse();
+    const keyUse = new KeyUse();
     return {
       keyUse,
+      rehearse: () => keyUse.rehearse(client),
       operations: toOperationNames(withTransactions(Object.keys(client))),
       startSimulated: (network) => simulated?.start(network),
       connect(options) {

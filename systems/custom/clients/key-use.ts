@@ -1,6 +1,7 @@
 import type { OpName } from '../../../core/history/event.ts';
 import { toOperationNames } from './client-call.ts';
 import type { ParsedRequest } from './http-requests.ts';
+import { type UserFunction, readsKey } from './rehearsal.ts';
 
 /** These operations name their keys in their values. */
 const compound: readonly OpName[] = ['txn', 'open-accounts', 'transfer', 'read-accounts'];
@@ -8,6 +9,7 @@ const compound: readonly OpName[] = ['txn', 'open-accounts', 'transfer', 'read-a
 /** Which operations of a client use the key that they are given. */
 export class KeyUse {
   readonly #usesKey = new Map<OpName, boolean>(compound.map((op) => [op, true]));
+  readonly #rehearsed = new Set<OpName>();
 
   /** Request templates show whether they have a key. A number cannot carry the prefix that keys have in an existing cluster. */
   static ofRequests(requests: Readonly<Record<string, ParsedRequest>>, hasPrefix = false): KeyUse {
@@ -21,17 +23,16 @@ export class KeyUse {
     return use;
   }
 
-  /**
-   * For a cluster with other people's data, where a trial call could already destroy some: an update
-   * whose source does not name `key` counts as ignoring it.
-   */
-  static ofSources(functions: object): KeyUse {
-    const use = new KeyUse();
-    for (const [name, code] of Object.entries(functions)) {
-      if (name === 'read' || /\bkey\b/u.test(String(code))) continue;
-      for (const op of toOperationNames([name])) use.#record(op, false);
+  /** Notes which of a client's functions ignore their key, without sending anything. */
+  rehearse(client: object): void {
+    for (const [name, work] of Object.entries(client)) {
+      const [op] = toOperationNames([name]);
+      if (op === undefined || op === 'read' || this.#usesKey.has(op) || this.#rehearsed.has(op))
+        continue;
+      this.#rehearsed.add(op);
+      if (typeof work === 'function' && !readsKey(work as UserFunction, client))
+        this.#record(op, false);
     }
-    return use;
   }
 
   /** Calls a user's function, and notes whether it reads `key` from its arguments before it returns. */
