@@ -29,7 +29,10 @@ export function createTest(
   const kinds = new Set(plan.faults.map(({ kind }) => kind));
   if (plan.fullRestart === true) kinds.add('kill');
   const clock = world.time?.clock ?? realClock;
-  const sending = withPlannedValues(withPlannedInvariants(parts.system, plan), plan);
+  const sending = withPlannedValues(
+    { ...parts, system: withPlannedInvariants(parts.system, plan) },
+    plan,
+  );
   const asksLeaders = plan.checkerOptions?.staleReads === 'followers';
   const system = asksLeaders ? withLeaderClaims(sending, clock) : sending;
   const { viaBalancer } = plan;
@@ -47,10 +50,10 @@ export function createTest(
   };
 }
 
-function withPlannedValues(system: System, { valueSizes, workload }: Plan): System {
+function withPlannedValues(parts: Parts, { valueSizes }: Plan): System {
   return valueSizes === undefined
-    ? system
-    : withLongValues(system, drawLengths(valueSizes, workload));
+    ? parts.system
+    : withLongValues(parts, drawLengths(valueSizes, parts.workload));
 }
 
 function withPlannedInvariants(system: System, plan: Plan): System {

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Plan } from '../core/run/run.ts';
+import type { Workload } from '../core/workload/workload.ts';
+import { createCustomWorkload } from '../workloads/custom-workload.ts';
 import { getBundledParts } from './registry/parts.ts';
 import { formatValueSizes, planValueSizes } from './value-sizes.ts';
 
@@ -48,4 +50,23 @@ it.each([
   expect(() => planValueSizes(createParts(workload), { seed: 1, valueSizes: [size] })).toThrow(
     message,
   );
+});
+
+it('gives sizes to a custom workload only if it declares its values', () => {
+  const { system } = createParts('rw', [0, 50]);
+  const definition = {
+    name: 'own',
+    operations: { put: 1, get: null },
+    reads: ['get'],
+    finalState: () => true,
+  };
+  const plan = (values: Pick<Workload, 'values'>, valueSizes?: readonly string[]) =>
+    planValueSizes(
+      { system, workload: createCustomWorkload({ ...definition, ...values }) },
+      { seed: 1, valueSizes },
+    );
+  expect(plan({ values: 'registers' })).toEqual({ valueSizes: [0, 50] });
+  expect(plan({ values: 'items' }, ['300'])).toEqual({ valueSizes: [300] });
+  expect(plan({})).toEqual({});
+  expect(() => plan({}, ['300'])).toThrow('declare its `values`');
 });

@@ -1,24 +1,11 @@
 import { UsageError } from '../core/failure.ts';
+import { workloads } from './registry/workloads.ts';
 import { rngOf } from '../core/math/rng.ts';
 import type { Plan } from '../core/run/run.ts';
 import { type System, isValueSize, maxValueSize } from '../core/system/system.ts';
 import type { Workload } from '../core/workload/workload.ts';
-import { collectionWorkloads } from '../runner/clients/long-values.ts';
-import type { Parts } from './registry/parts.ts';
+import { type Parts, getWorkload } from './registry/parts.ts';
 import type { SwarmProfile } from './swarm-profiles.ts';
-
-/** In these workloads, no two writes have the same value, and a read returns one of them. */
-const registerWorkloads = ['register', 'rw', 'kv', 'kv-cas'];
-/** These send their values with the client's `write` too, which is what `valueSizes` describes. */
-const declaredWorkloads = [...registerWorkloads, 'kv-scan'];
-/** All workloads whose values are not counted or summed. */
-const textWorkloads = [
-  ...declaredWorkloads,
-  'kv-txn',
-  'txn-rw-register',
-  'queue',
-  ...collectionWorkloads,
-];
 
 /** The other seeds keep the numbers, which are cheaper, and with which a log has many records in one page. */
 const fractionOfSeeds = 0.4;
@@ -39,7 +26,7 @@ export function planValueSizes(
 ): Pick<Plan, 'valueSizes'> {
   // The command of a seed has no swarm, and names its sizes only if they differ from the declared ones.
   const measured = swarm === 'wide' ? acceptedSizes : [];
-  const available = listDeclaredSizes(workload.name, system) ?? measured;
+  const available = listDeclaredSizes(workload, system) ?? measured;
   // Every seed should show what the measurement has seen.
   const isDrawn = swarm === 'wide' && damagedSize === undefined;
   const chosen = isDrawn ? drawSizes(available, seed, texts) : available;
@@ -53,29 +40,32 @@ export function listNamedSizes(
   given: readonly string[] | undefined,
 ): readonly number[] {
   if (given !== undefined) return parseSizes(given, workload);
-  return listDeclaredSizes(workload.name, system) ?? [];
+  return listDeclaredSizes(workload, system) ?? [];
 }
 
 /** Returns undefined if the system does not say which sizes this workload may write. */
-function listDeclaredSizes(workload: string, { traits }: System): readonly number[] | undefined {
+function listDeclaredSizes(
+  { values }: Workload,
+  { traits }: System,
+): readonly number[] | undefined {
   const declared = traits?.valueSizes;
-  if (!textWorkloads.includes(workload) || declared?.length === 0) return [];
-  if (registerWorkloads.includes(workload)) return declared;
-  return declaredWorkloads.includes(workload) ? declared?.filter((size) => size > 0) : undefined;
+  if (values === undefined || declared?.length === 0) return [];
+  if (values === 'registers') return declared;
+  return values === 'entries' ? declared?.filter((size) => size > 0) : undefined;
 }
 
 /** Whether dtest finds out by itself which sizes a simulated program accepts. */
 export function shouldMeasureSizes({ workload, system }: Parts): boolean {
   return (
     system.traits?.mayCarryTexts === true &&
-    listDeclaredSizes(workload.name, system) === undefined &&
+    listDeclaredSizes(workload, system) === undefined &&
     system.driver.ignoresKeys?.(workload.operations) !== true
   );
 }
 
 /** Returns the value of `--value-sizes` that reproduces a plan. */
 export function formatValueSizes(plan: Plan, system: System): string | undefined {
-  const declared = listDeclaredSizes(plan.workload, system) ?? [];
+  const declared = listDeclaredSizes(getWorkload(plan.workload, system), system) ?? [];
   const planned = (plan.valueSizes ?? []).join(',');
   return planned === declared.join(',') ? undefined : planned || 'none';
 }
@@ -96,14 +86,20 @@ function drawSizes(
 
 function parseSizes(texts: readonly string[], workload: Workload): readonly number[] {
   if (texts.join(',') === 'none') return [];
-  if (!textWorkloads.includes(workload.name)) {
+  if (workload.values === undefined) {
+    const names = formatNames(({ values }) => values !== undefined);
+    const remedy =
+      workload.hasCustomOperations === true
+        ? "declare its `values`, such as 'registers'"
+        : 'leave it out';
     throw new UsageError(
-      `expected --value-sizes with one of the workloads ${textWorkloads.join(', ')}, got "${workload.name}"; leave it out`,
+      `expected --value-sizes with one of the workloads ${names}, got "${workload.name}"; ${remedy}`,
     );
   }
-  if (texts.includes('0') && !registerWorkloads.includes(workload.name)) {
+  if (texts.includes('0') && workload.values !== 'registers') {
+    const names = formatNames(({ values }) => values === 'registers');
     throw new UsageError(
-      `expected the size 0 only with one of the workloads ${registerWorkloads.join(', ')}, got "${workload.name}"; leave it out`,
+      `expected the size 0 only with one of the workloads ${names}, got "${workload.name}"; leave it out`,
     );
   }
   if (texts.every((text) => /^\d+$/.test(text) && isValueSize(Number(text))))
@@ -111,4 +107,11 @@ function parseSizes(texts: readonly string[], workload: Workload): readonly numb
   throw new UsageError(
     `expected --value-sizes to be none, or numbers of bytes up to ${maxValueSize} such as 0,300,5000, got "${texts.join(',')}"`,
   );
+}
+
+function formatNames(test: (workload: Workload) => boolean): string {
+  return Object.values(workloads)
+    .filter(test)
+    .map(({ name }) => name)
+    .join(', ');
 }

@@ -12,6 +12,8 @@ import { defineCase, reads, succeeds } from './smoke-cases.ts';
 export const append: Workload = {
   name: 'append',
   summary: 'append and read on append-only lists, checked for linearizability',
+  values: 'elements',
+  priority: 80,
   operations: ['append', 'read'],
   generator: mixReadsWith('append'),
   finalReads: (_, history) => listKeyReads(history),

@@ -11,6 +11,7 @@ import { defineCase, reads, returns, succeeds } from './smoke-cases.ts';
 export const counter: Workload = {
   name: 'counter',
   summary: 'increments and reads of counters, checked for linearizability or convergence',
+  priority: 60,
   operations: ['add-and-get', 'read'],
   generator: mixReadsWith('add-and-get', { value: 1, isPreserved: true }),
   finalReads: (_, history) => listKeyReads(history),

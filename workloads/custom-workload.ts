@@ -34,6 +34,7 @@ export function createCustomWorkload(definition: WorkloadDefinition): Workload {
     ...given,
     summary: given.summary ?? `${operations.join(', ')}, a custom workload`,
     operations,
+    hasCustomOperations: true,
     reads,
     generator:
       generator === undefined

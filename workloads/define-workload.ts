@@ -1,7 +1,7 @@
 import { type Shape, assertShape, shapes } from '../core/options/definitions.ts';
 import { isObject } from '../core/json.ts';
 import { assertKnown } from '../core/options/nearest.ts';
-import type { WorkloadDefinition } from '../core/workload/workload.ts';
+import { type WorkloadDefinition, valueKinds } from '../core/workload/workload.ts';
 
 /** Whether a value is the result of `defineChecker`, or an object of the same form. */
 export function isChecker(value: unknown): boolean {
@@ -43,6 +43,12 @@ const optional: Record<Exclude<keyof WorkloadDefinition, keyof typeof required>,
   finalState: shapes.function,
   guarantee: shapes.function,
   defaultFaults: shapes.names,
+  values: {
+    expected: `one of ${valueKinds.join(', ')}`,
+    matches: (value) => valueKinds.some((kind) => kind === value),
+  },
+  priority: { expected: 'a number', matches: Number.isFinite },
+  isAlternative: shapes.boolean,
   probe: shapes.function,
   smokeTest: shapes.function,
   smokeCases: shapes.function,

@@ -12,6 +12,7 @@ import { rotatingKeys } from './rotating-keys.ts';
 export const kvCas: Workload = {
   name: 'kv-cas',
   summary: 'read, write, cas and delete on independent keys, checked for linearizability',
+  values: 'registers',
   operations: ['read', 'write', 'cas', 'delete'],
   generator: (options) =>
     rotatingKeys(options, {

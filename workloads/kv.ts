@@ -12,6 +12,7 @@ import { listRegisterCases } from './smoke-cases.ts';
 export const kv: Workload = {
   name: 'kv',
   summary: 'read, write and delete on independent keys, checked for linearizability',
+  values: 'registers',
   operations: ['read', 'write', 'delete'],
   generator: (options) =>
     rotatingKeys(options, {

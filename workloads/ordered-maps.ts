@@ -35,6 +35,8 @@ const optionalOperations = ['get-entry', 'delete-entry', 'delete-range', 'txn-wi
 export const kvScan: Workload = {
   name: 'kv-scan',
   summary: 'scans of adjacent keys that are written and deleted, also by range and in transactions',
+  values: 'entries',
+  priority: 40,
   optional: { operations: optionalOperations, otherwise: {} },
   smokeTest: ({ clientOperations = [] }) => createScanSmokeTest(clientOperations),
   ...onOrderedMaps(['put-entry', 'scan'], optionalOperations, { op: 'scan', value: allEntries }),
@@ -44,6 +46,8 @@ export const kvScan: Workload = {
 export const kvTxn: Workload = {
   name: 'kv-txn',
   summary: 'transactions that read, write and delete keys, and must see their own updates',
+  values: 'items',
+  priority: 30,
   smokeTest: createTransactionSmokeTest,
   ...onOrderedMaps(['txn-with-deletes', 'read-entries'], [], { op: 'read-entries', value: null }),
 };

@@ -15,6 +15,7 @@ const checking = checkedBy('total-queue', () => ({ delivery: 'at-least-once' }))
 export const queue: Workload = {
   name: 'queue',
   summary: 'enqueue and dequeue, checked for at-least-once, exactly-once or at-most-once delivery',
+  values: 'items',
   operations: ['enqueue', 'dequeue'],
   generator: (options) =>
     options.keys > 1 ? generateWithReserve(options) : generateForOneQueue(options),

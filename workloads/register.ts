@@ -15,6 +15,7 @@ import { listRegisterCases } from './smoke-cases.ts';
 export const register: Workload = {
   name: 'register',
   summary: 'read, write and cas on independent registers, checked for linearizability',
+  values: 'registers',
   operations: ['read', 'write', 'cas'],
   generator: (options) =>
     rotatingKeys(options, {

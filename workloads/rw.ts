@@ -9,6 +9,7 @@ import { listRegisterCases } from './smoke-cases.ts';
 export const rw: Workload = {
   name: 'rw',
   summary: 'read and write on independent registers, checked for linearizability',
+  values: 'registers',
   operations: ['read', 'write'],
   generator: mixReadsWith('write', { isPreserved: true }),
   finalReads: (_, history) => listKeyReads(history),

@@ -9,6 +9,8 @@ import { defineCase, succeeds } from './smoke-cases.ts';
 export const set: Workload = {
   name: 'set',
   summary: 'add and read on grow-only sets, checked for lost and stale elements',
+  values: 'elements',
+  priority: 70,
   operations: ['add', 'read'],
   generator: mixReadsWith('add'),
   finalReads: (_, history) => listKeyReads(history),

@@ -109,6 +109,9 @@ export const txnListAppend: Workload = {
   ...transactions('append'),
   name: 'txn-list-append',
   summary: 'transactions that append to lists and read them, checked against an isolation level',
+  values: 'elements',
+  priority: 10,
+  isAlternative: true,
   smokeCases(options) {
     const withRead = (result: Json): Json => [
       ['append', 0, 1],
@@ -124,5 +127,9 @@ export const txnRwRegister: Workload = {
   ...transactions('w'),
   name: 'txn-rw-register',
   summary: 'transactions that write registers and read them, checked against an isolation level',
+  values: 'items',
+  priority: 20,
+  // `txn` may work on registers, on lists or on both.
+  isAlternative: true,
   ...checkedBy('rw-register', getConsistencyOption),
 };

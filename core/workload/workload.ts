@@ -11,6 +11,16 @@ import type { Verdict } from '../verdict/verdict.ts';
 /** `maelstrom`: the operations of Maelstrom's workloads, some of which have no key. */
 export type Dialect = 'maelstrom';
 
+/**
+ * What a workload's numbers are to the store, which may then get texts in their place.
+ *
+ * - `registers`: no two writes have the same value, and a read returns one of them. It may be empty.
+ * - `entries`: the same, but a read returns several, so none may be empty.
+ * - `items`: they are stored in another way than by the client's `write`, so `valueSizes` does not apply.
+ * - `elements`: the same, but each read returns all of them, so that only a few may be long.
+ */
+export const valueKinds = ['registers', 'entries', 'items', 'elements'] as const;
+
 /** The operations that clients perform, and the property that their history must satisfy. */
 export interface Workload {
   readonly name: string;
@@ -33,6 +43,16 @@ export interface Workload {
   readonly dialect?: Dialect | 'any';
   /** The kinds of faults to inject if the user names none. Default: `partition` and `kill`. */
   readonly defaultFaults?: readonly string[];
+  /**
+   * What its numbers are to the store, if `--value-sizes` may send texts in their place: `registers`,
+   * `entries` that are read together, queued `items`, or the `elements` of a collection. Default: they
+   * must stay numbers, as amounts must.
+   */
+  readonly values?: (typeof valueKinds)[number];
+  /** A campaign adds the workloads with a higher priority first, so give it to those that check more. Default: 0. */
+  readonly priority?: number;
+  /** @internal Its operations may mean something else to a client, so a campaign tries it even if another workload has them. */
+  readonly isAlternative?: boolean;
   /** Creates the generator of the main phase. It may be infinite: the runner stops it in time. */
   readonly generator: (options: WorkloadOptions) => OpGenerator;
   /** Lists the reads that cover every key that clients tried to write, most recently written first. */
@@ -65,6 +85,8 @@ export interface Workload {
     history: History,
     outages: readonly { readonly stopNs: number; readonly startNs: number }[],
   ) => readonly string[];
+  /** @internal Its operations are a user's, whatever their names. */
+  readonly hasCustomOperations?: boolean;
   /** @internal Its generator is a user's. It may end, stop using some operations, or assume an empty system. */
   readonly hasCustomGenerator?: boolean;
   /** @internal Its checker is a user's, and may need the final phase. */
@@ -159,7 +181,13 @@ export interface WorkloadOptions {
 export interface WorkloadDefinition extends Partial<
   Omit<
     Workload,
-    'operations' | 'checker' | 'checkerSpec' | 'dialect' | 'hasCustomGenerator' | 'hasCustomChecker'
+    | 'operations'
+    | 'checker'
+    | 'checkerSpec'
+    | 'dialect'
+    | 'hasCustomOperations'
+    | 'hasCustomGenerator'
+    | 'hasCustomChecker'
   >
 > {
   readonly name: string;

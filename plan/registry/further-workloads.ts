@@ -7,20 +7,6 @@ import { getSourceOperation } from '../../systems/ordered-maps.ts';
 import { listSupportedWorkloads } from './parts.ts';
 import { getProcedure } from '../../runner/procedure.ts';
 
-/** Of the workloads for the same operations, these check the most. The others follow in the order of the registry. */
-const preferred = [
-  'append',
-  'set',
-  'counter',
-  'unique-ids',
-  'kv-scan',
-  'kv-txn',
-  'txn-rw-register',
-  'txn-list-append',
-];
-/** `txn` may work on registers, on lists or on both, so each is tried. */
-const transactionWorkloads = ['txn-rw-register', 'txn-list-append'];
-
 /** A workload for operations that the first one leaves unused. */
 export interface FurtherWorkload {
   readonly workload: Workload;
@@ -32,19 +18,19 @@ export interface FurtherWorkload {
 
 /** Lists the workloads that a system supports besides the first, the most general first. */
 export function listFurtherWorkloads(system: System, first: string): readonly FurtherWorkload[] {
-  const supported = listSupportedWorkloads(system).filter(({ name }) => name !== first);
-  const custom = system.extensions?.workloads?.map(({ name }) => name) ?? [];
-  // In a system with workloads of its own, even `read` may mean anything.
-  const names = custom.length > 0 ? custom : [...preferred, ...supported.map(({ name }) => name)];
+  const supported = listSupportedWorkloads(system)
+    .filter(({ name }) => name !== first)
+    .toSorted((one, other) => (other.priority ?? 0) - (one.priority ?? 0));
+  const custom = supported.filter(({ hasCustomOperations }) => hasCustomOperations);
+  const hasCustom = (system.extensions?.workloads?.length ?? 0) > 0;
   // A system supports a workload without a client only if its file has a field for that purpose.
   const declared = supported.filter((each) => !getProcedure(each).needs.client);
-  return [...new Set([...names, ...declared.map(({ name }) => name)])]
-    .flatMap((wanted) => supported.filter(({ name }) => name === wanted))
-    .map((workload) => ({
-      workload,
-      isCustom: custom.length > 0 || declared.includes(workload),
-      isAlternative: transactionWorkloads.includes(workload.name),
-    }));
+  // In a system with workloads of its own, even `read` may mean anything.
+  return [...new Set([...(hasCustom ? custom : supported), ...declared])].map((workload) => ({
+    workload,
+    isCustom: hasCustom || declared.includes(workload),
+    isAlternative: workload.isAlternative === true,
+  }));
 }
 
 /** Whether a user has written the system's client, as opposed to an adapter or a protocol's own. */

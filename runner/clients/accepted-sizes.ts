@@ -64,7 +64,7 @@ async function trySize({ test, cluster }: ClusterContext, size: number): Promise
   let isDamaged = false as boolean;
   await using session = openSmokeSession({
     system: withLongValues(
-      system,
+      test,
       (number) => (number >= minText ? size : undefined),
       () => (isDamaged = true),
     ),
@@ -84,8 +84,8 @@ async function trySize({ test, cluster }: ClusterContext, size: number): Promise
   return isDamaged || running.includes(false) ? 'wrong' : result;
 }
 
-function hasRegisters({ operations }: Workload): boolean {
-  return operations.includes('write');
+function hasRegisters({ values, operations }: Workload): boolean {
+  return values === 'registers' && operations.includes('write') && operations.includes('read');
 }
 
 async function tryRegister(

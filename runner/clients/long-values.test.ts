@@ -27,7 +27,10 @@ async function openStore(length: number, change: (stored: string) => string, ans
     cas: 'POST /{key} [{from}, {to}]',
   });
   const connect = () => Promise.resolve(createHttpClient(requests, options));
-  const system = withLongValues({ driver: { connect } } as unknown as System, () => length);
+  const system = withLongValues(
+    { system: { driver: { connect } } as unknown as System },
+    () => length,
+  );
   const client = await system.driver.connect({} as Node, {} as ConnectOptions);
   onTestFinished(async () => {
     await client[Symbol.asyncDispose]();
@@ -108,9 +111,29 @@ it.each<[Op['op'], Json]>([
     return Promise.resolve({ phase: 'ok', value: stored });
   };
   const connect = () => Promise.resolve({ invoke });
-  const system = withLongValues({ driver: { connect } } as unknown as System, () => 70_000);
+  const system = withLongValues(
+    { system: { driver: { connect } } as unknown as System },
+    () => 70_000,
+  );
   const client = await system.driver.connect({} as Node, {} as ConnectOptions);
   expect(await client.invoke({ op, key: 1, value })).toMatchObject({ value });
   expect(JSON.stringify(stored).length).toBeGreaterThan(70_000);
   expect(await client.invoke({ op: 'scan', key: 1, value: null })).toMatchObject({ value });
+});
+
+it('sends the arguments of custom updates as texts, and reads texts in any result', async () => {
+  let stored: Json = null;
+  const invoke = ({ op, value }: Op) => {
+    const old = stored;
+    if (op === 'swap') stored = value;
+    return Promise.resolve({ phase: 'ok', value: old });
+  };
+  const system = { driver: { connect: () => Promise.resolve({ invoke }) } } as unknown as System;
+  const workload = { values: 'registers', reads: ['get'], hasCustomOperations: true } as const;
+  const { driver } = withLongValues({ system, workload }, () => 300);
+  const client = await driver.connect({} as Node, {} as ConnectOptions);
+  await client.invoke({ op: 'swap', key: 1, value: 7 });
+  expect(stored).toHaveLength(300);
+  expect(await client.invoke({ op: 'swap', key: 1, value: 8 })).toMatchObject({ value: 7 });
+  expect(await client.invoke({ op: 'get', key: 1, value: null })).toMatchObject({ value: 8 });
 });

@@ -6,29 +6,28 @@ import type { Json } from '../../core/json.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { System } from '../../core/system/system.ts';
 import { translateOperations } from '../../core/workload/translate-operations.ts';
-import { hasReadValues, listReadNumbers, mapWrittenValues } from './value-places.ts';
+import { type ValueUse, hasReadValues, listReadNumbers, mapWrittenValues } from './value-places.ts';
 
 /** Returns the length of the text that stands for a number, or undefined to send the number itself. */
 export type ChooseLength = (number: number) => number | undefined;
 
-/** In these workloads each read returns every element, so that many long ones would make a run very slow. */
-export const collectionWorkloads: readonly string[] = ['append', 'set', 'txn-list-append'];
+/** Each read of a collection returns every element, so that many long ones would make a run very slow. */
 const elementsPerText = 16;
 
 /**
  * Each number gets one of the sizes, or stays a number. Its text has between half of that size and
  * all of it. The choice does not depend on the seed, so a replay with another seed sends the same bytes.
  */
-export function drawLengths(sizes: readonly number[], workload = ''): ChooseLength {
+export function drawLengths(sizes: readonly number[], workload: ValueUse = {}): ChooseLength {
   return (number) => drawText(number, sizes, workload)?.length;
 }
 
 function drawText(
   number: number,
   sizes: readonly number[],
-  workload: string,
+  workload: ValueUse,
 ): Readonly<Record<'size' | 'length', number>> | undefined {
-  if (collectionWorkloads.includes(workload) && number % elementsPerText !== 0) return undefined;
+  if (workload.values === 'elements' && number % elementsPerText !== 0) return undefined;
   const rng = rngOf(number, 'length');
   const size = rng.pick([undefined, ...sizes]);
   return size === undefined ? size : { size, length: size && rng.int(Math.ceil(size / 2), size) };
@@ -38,7 +37,7 @@ function drawText(
 export function listReturnedSizes(
   history: History,
   sizes: readonly number[],
-  workload: string,
+  workload: ValueUse,
 ): ReadonlySet<number> {
   const values = new LongValues(drawLengths(sizes, workload));
   const returned = new Set<number>();
@@ -50,8 +49,12 @@ export function listReturnedSizes(
     const { op, key, phase, value } = event;
     // Which number became the empty text of a key depends on the writes before it.
     if (phase === 'invoke' && sizes.includes(0) && !returned.has(0))
-      mapWrittenValues(event, (each) => (isEmpty(each) ? values.encode(each, key) : each));
-    for (const number of phase === 'ok' ? listReadNumbers(op, value) : []) {
+      mapWrittenValues(
+        event,
+        (each) => (isEmpty(each) ? values.encode(each, key) : each),
+        workload,
+      );
+    for (const number of phase === 'ok' ? listReadNumbers(op, value, workload) : []) {
       const { size } = drawText(number, sizes, workload) ?? {};
       if (size === undefined || returned.has(size)) continue;
       if (typeof values.encode(number, key) === 'string') returned.add(size);
@@ -62,7 +65,7 @@ export function listReturnedSizes(
 
 /** Makes a system's clients write texts, and read them as numbers. The result serves one run. */
 export function withLongValues(
-  system: System,
+  { system, workload }: { readonly system: System; readonly workload?: ValueUse },
   chooseLength: ChooseLength,
   onDamage?: () => void,
 ): System {
@@ -70,9 +73,9 @@ export function withLongValues(
   const values = new LongValues(chooseLength, onDamage);
   const connect = translateOperations(driver, async (client, op) => {
     const key = driver.ignoresKeys?.(['read', 'write']) === true ? undefined : op.key;
-    const value = mapWrittenValues(op, (each) => values.encode(each, key));
+    const value = mapWrittenValues(op, (each) => values.encode(each, key), workload);
     const outcome = await client.invoke({ ...op, value });
-    if (hasReadValues(op.op)) return values.decodeResult(outcome, key);
+    if (hasReadValues(op.op, workload)) return values.decodeResult(outcome, key);
     return outcome.phase === 'ok' && value !== op.value ? { ...outcome, value: op.value } : outcome;
   });
   return { ...system, driver: { ...driver, connect } };

@@ -1,5 +1,6 @@
 // What a run has exercised, as entries of the record of obligations.
 import { isFaultEvent } from '../../core/history/event.ts';
+import type { ValueUse } from '../clients/value-places.ts';
 import type { Plan, RunStats } from '../../core/run/run.ts';
 import {
   type RecordEntry,
@@ -35,8 +36,9 @@ export function listOperationEvidence({ byOp }: RunStats, { history }: Execution
 
 /** A size counts once a read has returned a text of that size. */
 export function listSizeEvidence(
-  { valueSizes, workload }: Plan,
+  { valueSizes }: Plan,
   { history }: Execution,
+  workload: ValueUse = {},
 ): RecordEntry[] {
   if (valueSizes === undefined) return [];
   const returned = listReturnedSizes(history, valueSizes, workload);

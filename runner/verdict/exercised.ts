@@ -75,7 +75,7 @@ export function summarizeExercised(
     ...ofWorkload.map((name) => createUntried(name)),
     ...unsupported,
     ...listOperationEvidence(options.stats, execution),
-    ...listSizeEvidence(plan, execution),
+    ...listSizeEvidence(plan, execution, workload),
     ...listDeclarationEvidence(execution),
   ]);
   return {

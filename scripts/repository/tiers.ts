@@ -148,6 +148,7 @@ export const beyondGate: readonly string[] = [
     'commands/try/try-system',
     'plan/worlds/clean-existing',
     'plan/worlds/leftovers',
+    'plan/worlds/new-world',
     'commands/bench/load/generator',
     'commands/bench/run/bench',
     'commands/bench/run/guarantee',

@@ -3,12 +3,15 @@ import { register, getValueAfter } from '../register.ts';
 import { rotatingKeys } from '../rotating-keys.ts';
 import { listRegisterCases } from '../smoke-cases.ts';
 
+// Maelstrom's programs store numbers only.
+const { values: _values, ...numericRegister } = register;
+
 /**
  * The registers of Maelstrom's `lin-kv`. No cas expects null: an absent key is an error there, and
  * programs in typed languages parse only integers.
  */
 export const linKv: Workload = {
-  ...register,
+  ...numericRegister,
   name: 'lin-kv',
   summary: 'read, write and cas on keys, checked for linearizability',
   dialect: 'maelstrom',

@@ -6,6 +6,7 @@ import { endless } from '../generators/combinators.ts';
 export const uniqueIds: Workload = {
   name: 'unique-ids',
   summary: 'generated identifiers, which must be unique',
+  priority: 50,
   operations: ['generate'],
   dialect: 'any',
   defaultFaults: ['pause'],
