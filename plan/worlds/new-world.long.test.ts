@@ -24,7 +24,7 @@ it('a new world runs register under the faults whose mechanisms it declares', as
   expect(valid, stdout).toBe('valid');
   expect(plan.world).toBe('plain');
   expect(new Set(plan.faults.map(({ kind }) => kind))).toEqual(new Set(['kill', 'pause']));
-  const faults = exercised.obligations?.filter(
+  const faults = exercised?.obligations.filter(
     ({ kind, exercised }) => kind === 'fault' && exercised > 0,
   );
   expect(faults?.map(({ name }) => name)).toEqual(expect.arrayContaining(['kill', 'pause']));
