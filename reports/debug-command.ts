@@ -12,7 +12,7 @@ import type { LinkedViolation } from '../diagnosis/links/violations.ts';
 import { createScene, findSymptom, getEndNs } from '../diagnosis/scene.ts';
 import { findFocus } from '../diagnosis/focus.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
-import { findScript } from '../diagnosis/reproduction.ts';
+import { apiOps } from '../core/api/description.ts';
 
 /** A run that keeps the result of `findDebugMoment` after its timeline has been dropped. */
 interface WithDebugMoment {
@@ -41,8 +41,7 @@ export function formatDebugCommand(run: Run & WithDebugMoment): string | null {
 /** Returns a moment such as `n2@1.5s`, just before the first thing that is known to have gone wrong. */
 export function findDebugMoment(run: Run): string | undefined {
   const scene = getNodeKind(run.plan) === 'program' ? createScene(run) : null;
-  // A script has the requests behind a violation, but no moment.
-  if (scene === null || findScript(run.results.verdict) !== undefined) return undefined;
+  if (scene === null || hasGeneratedRequests(run)) return undefined;
   const { first, recording } = findLinks(scene);
   const call = findCallOfCause(first, recording);
   if (call !== undefined) return formatMoment(call.node, call.timeNs - leadNs);
@@ -97,4 +96,11 @@ function wasSaved({ loss }: LinkedViolation, events: readonly TimedEvent[]): boo
     copiedNs > getEndNs(write) ||
     events.some((each) => isEnd(each) && each.timeNs > write.invoke.timeNs && each.timeNs < seenNs)
   );
+}
+
+/** Such a run knows the requests behind a violation, but no moment. */
+function hasGeneratedRequests({ history }: Run): boolean {
+  for (const event of history.events())
+    if ('op' in event) return event.op === apiOps.read || event.op === apiOps.write;
+  return false;
 }

@@ -28,37 +28,33 @@ function event(index: number, phase: OpEvent['phase'], op: Op): OpEvent {
   return { index, timeNs: index, process: 0, phase, ...op };
 }
 
-// The requests of `api` depend on the answers, so it has no generator.
-describe.each(Object.values(workloads).filter(({ name }) => name !== 'api'))(
-  'the workload $name',
-  (workload) => {
-    it('generates the same operations for the same seed, and others for another', () => {
-      const ops = (seed: number): Op[] => proposed(workload.generator(options), 500, seed);
-      expect(ops(1)).toEqual(ops(1));
-      const isDrawn = new Set(ops(1).map((op) => JSON.stringify(op))).size > 1;
-      if (isDrawn) expect(ops(1)).not.toEqual(ops(2));
-    });
+describe.each(Object.values(workloads))('the workload $name', (workload) => {
+  it('generates the same operations for the same seed, and others for another', () => {
+    const ops = (seed: number): Op[] => proposed(workload.generator(options), 500, seed);
+    expect(ops(1)).toEqual(ops(1));
+    const isDrawn = new Set(ops(1).map((op) => JSON.stringify(op))).size > 1;
+    if (isDrawn) expect(ops(1)).not.toEqual(ops(2));
+  });
 
-    it('generates exactly the operations that it declares', () => {
-      const generator = workload.generator({ ...options, clientOperations: workload.operations });
-      const names = new Set(proposed(generator, 500, 1).map(({ op }) => op));
-      expect([...names].sort()).toEqual([...workload.operations].sort());
-    });
+  it('generates exactly the operations that it declares', () => {
+    const generator = workload.generator({ ...options, clientOperations: workload.operations });
+    const names = new Set(proposed(generator, 500, 1).map(({ op }) => op));
+    expect([...names].sort()).toEqual([...workload.operations].sort());
+  });
 
-    it('has a finite number of final operations', () => {
-      const events = proposed(workload.generator(options), 100, 1).map((op, at) =>
-        event(at, 'ok', op),
-      );
-      const final = workload.finalGenerator?.(options, historyOf(events)) ?? none;
-      expect(proposed(final, 10_000, 1).length).toBeLessThan(10_000);
-    });
+  it('has a finite number of final operations', () => {
+    const events = proposed(workload.generator(options), 100, 1).map((op, at) =>
+      event(at, 'ok', op),
+    );
+    const final = workload.finalGenerator?.(options, historyOf(events)) ?? none;
+    expect(proposed(final, 10_000, 1).length).toBeLessThan(10_000);
+  });
 
-    it('accepts the empty history', async () => {
-      const verdict = await workload.checker(options).check(historyOf([]));
-      expect(verdict.valid).not.toBe('invalid');
-    });
-  },
-);
+  it('accepts the empty history', async () => {
+    const verdict = await workload.checker(options).check(historyOf([]));
+    expect(verdict.valid).not.toBe('invalid');
+  });
+});
 
 describe('registers', () => {
   const ops = proposed(workloads.register!.generator(options), 2000, 7);
