@@ -1,6 +1,7 @@
 import type { Json } from '../core/json.ts';
 import type { ThresholdResult } from '../core/run/run.ts';
 import { clip } from '../core/visible-text.ts';
+import { splitThreshold } from '../core/run/threshold-text.ts';
 
 /**
  * Formats a number with thousands separators. The locale is fixed, so that reports do not depend on
@@ -39,7 +40,8 @@ export function rate(perSecond: number): string {
 export function formatMeasured({ text, measured, isLowerBound }: ThresholdResult): string {
   if (!Number.isFinite(measured)) return '–';
   if (isLowerBound === true) return formatLatency(measured, true);
-  const unit = text.startsWith('throughput') ? '/s' : text.startsWith('errors') ? ' %' : ' ms';
+  const metric = splitThreshold(text)?.metric;
+  const unit = metric === 'throughput' ? '/s' : metric === 'errors' ? ' %' : ' ms';
   return `${String(Number(measured.toPrecision(5)))}${unit}`;
 }
 

@@ -2,6 +2,7 @@ import { errorPercent } from '../../core/history/errors.ts';
 import { UsageError } from '../../core/failure.ts';
 import type { RunStats, ThresholdResult } from '../../core/run/run.ts';
 import { type LatencyFigure, getTimes, isLowerBound } from '../../core/run/latency.ts';
+import { splitThreshold } from '../../core/run/threshold-text.ts';
 
 /** A requirement on a run's metrics, such as `p99<50ms`, `throughput>1000` or `errors<1%`. */
 export interface Threshold {
@@ -66,19 +67,19 @@ const otherUnits: Readonly<Record<string, Units>> = {
  * malformed, compares in the wrong direction, or would be met by every run or by none.
  */
 export function parseThreshold(text: string): Threshold {
-  const match = /^\s*([\w.]+)\s*(<=|>=|<|>)\s*(\d+(?:\.\d+)?)\s*(us|ms|s|\/s|%|)\s*$/.exec(text);
-  const name = match?.[1] ?? '';
+  const parts = splitThreshold(text);
+  const name = parts?.metric ?? '';
   const measure = Object.hasOwn(metrics, name) ? metrics[name] : undefined;
-  const unit = (otherUnits[name] ?? latencyUnits)[match?.[4] ?? ''];
-  if (match === null || measure === undefined || unit === undefined) {
+  const unit = (otherUnits[name] ?? latencyUnits)[parts?.unit ?? ''];
+  if (parts === undefined || measure === undefined || unit === undefined) {
     const names = Object.keys(metrics).join(', ');
     throw new UsageError(
       `expected a threshold like "p99<50ms", "throughput>1000" or "errors<1%" (metrics: ${names}), got "${text}"`,
     );
   }
-  const operator = match[2] as Threshold['operator'];
+  const { operator, amount } = parts;
   const latency = latencyFigures.get(name);
-  const limit = Number(match[3]) * unit;
+  const limit = amount * unit;
   const minOperations = (latency && minOperationsByFigure[latency]) ?? 1;
   const threshold = { text: text.trim(), measure, latency, minOperations, operator, limit };
   assertMeaningful(name, threshold);

@@ -20,6 +20,7 @@ import { examineCrash } from './torn-request.ts';
 import { examineTwin, hasLaterRequest } from './twin.ts';
 import type { JudgeContext, Judgment } from '../../runner/procedure.ts';
 import { type ApiExecution, type Transcript, hasTranscript } from '../observations/transcript.ts';
+import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 
 interface ApiExamination {
   readonly verdict: Verdict;
@@ -157,14 +158,16 @@ function createViolation(findings: readonly Finding[], controls: Controls): Verd
   const parts = findings.map((finding): Verdict => {
     const { summary, steps, requests, declaration } = finding;
     const script = JSON.parse(JSON.stringify(controls.toScript(steps))) as JsonObject;
-    const rule = nameRule(finding);
-    const witness = { anomaly: 'changed answer' };
-    return {
-      checker,
-      valid: 'invalid',
-      summary,
-      details: { rule, witness, requests, declaration, script },
-    };
+    return attachEvidence(
+      { checker, valid: 'invalid', summary },
+      {
+        kind: 'script',
+        rule: nameRule(finding),
+        site: { anomaly: 'changed answer' },
+        reproduction: { requests, declaration },
+        script,
+      },
+    );
   });
   const [first] = parts as [Verdict];
   return parts.length === 1 ? first : { checker, valid: 'invalid', summary: first.summary, parts };

@@ -1,10 +1,12 @@
-import type {
-  EvidenceTransaction,
-  LinearizabilityFailure,
-} from '../../../core/verdict/evidence.ts';
+import type { EvidenceTransaction } from '../../../core/verdict/evidence.ts';
 import { type History, type Operation, operationsOf } from '../../../core/history/history.ts';
-import type { Json, JsonObject } from '../../../core/json.ts';
+import type { Json } from '../../../core/json.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
+import {
+  getVerdictEvidence,
+  listCounterexamples,
+} from '../../../diagnosis/evidence/derive-evidence.ts';
+import { listViolations, selectViolation } from '../../../diagnosis/evidence/violations.ts';
 
 type ExcerptOperation = Omit<EvidenceTransaction, 'name'>;
 
@@ -22,17 +24,15 @@ export function formatExcerpt({ parts = [] }: Verdict, history: History): readon
     .map(formatLine);
 }
 
-function findEvidence(
-  { summary, details = {} }: Verdict,
-  history: History,
-): readonly ExcerptOperation[] {
-  const [failure] = (details.failures ?? []) as unknown as readonly LinearizabilityFailure[];
+function findEvidence(verdict: Verdict, history: History): readonly ExcerptOperation[] {
+  const [failure] = listCounterexamples(verdict);
   if (failure !== undefined) return failure.operations;
-  const example = Object.values(details)
-    .flatMap((kind) => (kind as { readonly examples?: JsonObject[] } | null)?.examples ?? [])
-    .find(({ words }) => typeof words === 'string' && summary.includes(words));
-  const transactions = (example?.transactions ?? []) as unknown as readonly EvidenceTransaction[];
-  const named = Object.entries(example ?? {}).filter(([field]) => eventField.test(field));
+  const { summary } = selectViolation(verdict, listViolations(verdict));
+  const example = Object.values(getVerdictEvidence(verdict).groups ?? {})
+    .flatMap(({ examples }) => examples)
+    .find(({ words }) => words === summary);
+  const transactions = example?.transactions ?? [];
+  const named = Object.entries<unknown>({ ...example }).filter(([field]) => eventField.test(field));
   const indexes = new Set(named.map(([, index]) => index));
   return operationsOf(history)
     .filter(
