@@ -56,15 +56,6 @@ const outside = [
   '**/*.bench.ts',
 ];
 
-// Code that runs in a browser. TypeScript accepts browser globals everywhere; in any other file,
-// such a name is an undeclared variable.
-const inPages = ['reports/page/scripts/**', 'cli/serve/server/pages/scripts/**'];
-const globalsOfPages = [
-  ...['close', 'closed', 'document', 'event', 'find', 'focus', 'history', 'length', 'location'],
-  ...['name', 'open', 'origin', 'parent', 'print', 'screen', 'scroll', 'self', 'status', 'stop'],
-  ...['top', 'window'],
-];
-
 // What differs between platforms, and so is read only by core/host/platform.ts.
 const processFacts = '/^(platform|arch|gete?[ug]id)$/';
 const osFacts = '/^(platform|arch|machine|type|release|version|hostname|homedir|userInfo)$/';
@@ -245,7 +236,6 @@ export default defineConfig({
     'typescript/no-invalid-void-type': ['error', { allowAsThisParameter: true }],
     'no-useless-rename': 'error',
     'object-shorthand': ['error', 'properties'],
-    'no-restricted-globals': ['error', ...globalsOfPages],
     'no-unused-vars': ['error', { varsIgnorePattern: '^_', argsIgnorePattern: '^_' }],
     'max-params': ['error', 4],
     'no-restricted-imports': [
@@ -297,7 +287,6 @@ export default defineConfig({
         ],
         'no-restricted-globals': [
           'error',
-          ...globalsOfPages,
           'setTimeout',
           'setInterval',
           'setImmediate',
@@ -333,7 +322,8 @@ export default defineConfig({
       files: worldWrappers,
       rules: { 'eslint-js/no-restricted-syntax': ['error', ...hostAccess] },
     },
-    { files: inPages, rules: { 'no-restricted-globals': 'off' } },
+    // They run in a browser, and use its timers.
+    { files: ['reports/page/scripts/**'], rules: { 'no-restricted-globals': 'off' } },
     {
       files: ['**/*.test.ts', '**/*.bench.ts', '**/testing/**'],
       rules: {

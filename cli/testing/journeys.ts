@@ -152,11 +152,14 @@ async function openPage(project: Project, path: string): Promise<string> {
   await page.goto(pathToFileURL(join(project.path, path)).href);
   const chart = page.locator('figure canvas:visible').first();
   await chart.scrollIntoViewIfNeeded();
-  const hasInk = (canvas: HTMLCanvasElement): boolean => {
-    const blank = canvas.cloneNode() as HTMLCanvasElement;
-    return canvas.toDataURL() !== blank.toDataURL();
-  };
+  const hasInk = (canvas: Canvas): boolean => canvas.toDataURL() !== canvas.cloneNode().toDataURL();
   await expect.poll(() => chart.evaluate(hasInk)).toBe(true);
   expect(complaints).toEqual([]);
   return await page.locator('body').innerText();
+}
+
+/** What a function that runs in the browser needs of a canvas element. */
+interface Canvas {
+  cloneNode(): Canvas;
+  toDataURL(): string;
 }

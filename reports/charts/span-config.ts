@@ -115,7 +115,7 @@ function spanWithin({ x, base, y, height }: SpanBar, chart: Chart): SpanBar {
 }
 
 function labelSpan(
-  ctx: CanvasRenderingContext2D,
+  ctx: Chart['ctx'],
   bar: SpanBar,
   { name, mark, theme }: { readonly name: string; readonly mark: string; readonly theme: Theme },
 ): void {
@@ -145,7 +145,7 @@ function labelSpan(
 }
 
 function hatchSpan(
-  ctx: CanvasRenderingContext2D,
+  ctx: Chart['ctx'],
   { x, base, y, height }: SpanBar,
   { step, color }: { readonly step: number; readonly color: string },
 ): void {

@@ -1,30 +1,16 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import typescript from 'typescript';
 
 /** Compiles the entry points and their imports as `tsconfig.build.json` says. The linter checks the types. */
 export function compile(root, entryPoints) {
-  const { config } = typescript.readConfigFile(
-    join(root, 'tsconfig.build.json'),
-    typescript.sys.readFile,
-  );
-  const { fileNames, options, errors } = typescript.parseJsonConfigFileContent(
-    { ...config, files: entryPoints },
-    typescript.sys,
-    root,
-    undefined,
-    join(root, 'tsconfig.build.json'),
-  );
-  const host = typescript.createCompilerHost(options);
-  // As in `tsc`. Comments still reach the output.
-  host.jsDocParsingMode = typescript.JSDocParsingMode.ParseForTypeErrors;
-  const program = typescript.createProgram(fileNames, options, host);
-  const diagnostics = [
-    ...errors,
-    ...program.getOptionsDiagnostics(),
-    ...program.getSyntacticDiagnostics(),
-    // These include the errors of declarations, which `getPreEmitDiagnostics` would generate twice.
-    ...program.emit().diagnostics,
-  ];
-  if (diagnostics.length === 0) return;
-  throw new Error(typescript.formatDiagnostics(diagnostics, host));
+  // `tsc` takes either a project or files, so the files need a project of their own.
+  const project = join(root, 'dist/tsconfig.json');
+  const files = entryPoints.map((path) => join(root, path));
+  mkdirSync(join(root, 'dist'), { recursive: true });
+  writeFileSync(project, JSON.stringify({ extends: '../tsconfig.build.json', files }));
+  const tsc = join(root, 'node_modules/typescript/bin/tsc');
+  // Standard output of `npm pack` must stay machine-readable.
+  execFileSync(process.execPath, [tsc, '--project', project], { stdio: ['ignore', 2, 2] });
+  rmSync(project);
 }

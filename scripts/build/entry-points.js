@@ -2,7 +2,7 @@
 // package. See core/entry-point.ts.
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import typescript from 'typescript';
+import { ts as typescript } from 'ts-json-schema-generator';
 import {
   collectModules,
   findNodes,

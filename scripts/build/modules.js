@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import typescript from 'typescript';
+import { ts as typescript } from 'ts-json-schema-generator';
 
 export function parseModule(path, text = readFileSync(path, 'utf8')) {
   return typescript.createSourceFile(path, text, {

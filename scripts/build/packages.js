@@ -4,7 +4,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'rolldown';
-import typescript from 'typescript';
+import { ts as typescript } from 'ts-json-schema-generator';
 import { licensesOf, listPackages } from './licenses.js';
 import { defineReplacement } from './replacements.js';
 

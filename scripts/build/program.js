@@ -5,7 +5,6 @@ import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'rolldown';
 import {
   collectModules,
-  findDynamicSpecifiers,
   findNodes,
   isImportMeta,
   listDynamicImports,
@@ -26,8 +25,6 @@ export async function bundleProgram(dist, entryPoints) {
   const modules = readdirSync(dist, { recursive: true })
     .filter((path) => path.endsWith('.js'))
     .map((path) => join(dist, path));
-  const rewrite = defineReplacement('imports that end in .ts', rewriteMissedImports);
-  for (const path of modules) writeFileSync(path, rewrite(readFileSync(path, 'utf8'), path));
   const kept = collectModules(
     compiled.filter((path) => copiedAsSource.test(path)).map((path) => join(dist, path)),
     (module) => [...listStaticImports(module), ...listDynamicImports(module)],
@@ -50,19 +47,6 @@ export async function bundleProgram(dist, entryPoints) {
     const chunk = posix.relative(dirname(path), `${chunkDirectory}/${nameChunk(path)}.js`);
     writeFileSync(join(dist, path), `export * from './${chunk}';\n`);
   }
-}
-
-/** TypeScript leaves `.ts` in an `import(…)` that shares a block with a `using` declaration. */
-function rewriteMissedImports(code, path) {
-  if (!code.includes('import(')) return code;
-  const module = parseModule(path, code);
-  let { text } = module;
-  for (const specifier of findDynamicSpecifiers(module)) {
-    if (!/^\..*\.ts$/.test(specifier.text ?? '')) continue;
-    const closingQuote = specifier.end - 1;
-    text = `${text.slice(0, closingQuote - 'ts'.length)}js${text.slice(closingQuote)}`;
-  }
-  return text;
 }
 
 function nameChunk(path) {

@@ -1,7 +1,7 @@
 // Reads descriptions that only the manual needs from the comments beside their code.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import { ts } from 'ts-json-schema-generator';
 
 /**
  * Returns each member of a top-level interface, array of strings or object in a source file, with

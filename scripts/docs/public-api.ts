@@ -1,6 +1,6 @@
 // Reads the exports of index.ts and their TSDoc with the TypeScript compiler.
 import { join, relative } from 'node:path';
-import ts from 'typescript';
+import { ts } from 'ts-json-schema-generator';
 
 /** A field of an exported type. */
 export interface Field {

@@ -1,7 +1,7 @@
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import ts from 'typescript';
+import { ts } from 'ts-json-schema-generator';
 import { expect, it } from 'vitest';
 import { startTestRedis } from '../../commands/campaign/queue/testing/redis.ts';
 import { importInstalled, resolveInstalled } from '../../cli/testing/installation.ts';

@@ -1,4 +1,4 @@
-import typescript from 'typescript';
+import { ts as typescript } from 'ts-json-schema-generator';
 
 const { SyntaxKind } = typescript;
 

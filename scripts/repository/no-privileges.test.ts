@@ -1,7 +1,7 @@
 // Bundled parts have no privileges: they import from dtest only what the package exports.
 import { readFileSync, readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import ts from 'typescript';
+import { ts } from 'ts-json-schema-generator';
 import { describe, expect, it } from 'vitest';
 
 /** The directories of bundled parts. A file may import anything from its own directory. */

@@ -1,5 +1,6 @@
 import type { Chart as ChartOfChartJs } from 'chart.js';
 import { buildChartConfig } from '../../charts/chart-kit.ts';
+import type { ChartSet } from './page-data.ts';
 import type { ChartDefinition, Series } from '../../charts/definition.ts';
 import { timeAt } from '../../charts/idle-periods.ts';
 import type { Theme } from '../../charts/theme.ts';
@@ -7,12 +8,6 @@ import { enableChartKeys, enableDragging, enableWheel, moveCharts } from './char
 
 /** Loaded before this script. */
 declare const Chart: typeof ChartOfChartJs;
-
-export interface ChartSet {
-  readonly charts: readonly ChartDefinition[];
-  readonly light: Theme;
-  readonly dark: Theme;
-}
 
 /** The time range that all time charts share. */
 export interface ChartRange {

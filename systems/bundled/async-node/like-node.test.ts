@@ -5,6 +5,13 @@ import { describe, expect, it } from 'vitest';
 import { expectSame, runNatively, runSimulated } from './testing/cluster.ts';
 import type { Probe } from './testing/probe.ts';
 
+/** TypeScript declares it only together with the DOM. */
+declare const WebAssembly: {
+  readonly Instance: new () => object;
+  readonly Memory: new (limits: { initial: number }) => { readonly buffer: unknown };
+  instantiate(bytes: object): Promise<{ instance: object }>;
+};
+
 /** Schedules a callback, which records its label and schedules those of its children. */
 type Task = [how: 'tick' | 'promise' | 'microtask' | 'await' | 'immediate', children: Task[]];
 

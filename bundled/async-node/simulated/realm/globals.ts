@@ -9,6 +9,12 @@ import { acceptForeignInstances } from './foreign-values.ts';
 import { createHttpMessages } from './http-messages.ts';
 import { structuredClone } from './structured-clone.ts';
 
+/** TypeScript declares it only together with the DOM. */
+declare const WebAssembly: {
+  readonly Module: new (bytes: object) => object;
+  readonly Instance: new (module: object, imports?: object) => object;
+};
+
 /** Pure and synchronous classes. Typed arrays are shared because `Buffer` extends one of them. */
 const shared = [
   ...['ArrayBuffer', 'DataView', 'Int8Array', 'Uint8Array', 'Uint8ClampedArray', 'Int16Array'],
@@ -87,11 +93,11 @@ function removeBackgroundWork(refuse: Platform['refuse']): void {
   });
   for (const name of ['wait', 'waitAsync'])
     Reflect.set(Atomics, name, () => refuse(`used Atomics.${name}`));
-  const compile = (bytes: BufferSource): Promise<WebAssembly.Module> =>
+  const compile = (bytes: object): Promise<object> =>
     new Promise((resolve) => resolve(new WebAssembly.Module(bytes)));
   Object.assign(WebAssembly, {
     compile,
-    async instantiate(source: BufferSource | WebAssembly.Module, imports?: WebAssembly.Imports) {
+    async instantiate(source: object, imports?: object) {
       if (source instanceof WebAssembly.Module) return new WebAssembly.Instance(source, imports);
       const module = await compile(source);
       return { module, instance: new WebAssembly.Instance(module, imports) };

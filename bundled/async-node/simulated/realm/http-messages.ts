@@ -4,7 +4,7 @@ import { createRefused } from '../../program/refusals.ts';
 
 interface Init {
   readonly body?: unknown;
-  readonly headers?: HeadersInit | undefined;
+  readonly headers?: ConstructorParameters<typeof Headers>[0];
   readonly method?: string;
   readonly signal?: AbortSignal | null;
   readonly status?: number;
