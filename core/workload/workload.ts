@@ -48,7 +48,7 @@ export interface Workload {
    * `entries` that are read together, queued `items`, or the `elements` of a collection. Default: they
    * must stay numbers, as amounts must.
    */
-  readonly values?: (typeof valueKinds)[number];
+  readonly values?: 'registers' | 'entries' | 'items' | 'elements';
   /** A campaign adds the workloads with a higher priority first, so give it to those that check more. Default: 0. */
   readonly priority?: number;
   /** @internal Its operations may mean something else to a client, so a campaign tries it even if another workload has them. */

@@ -115,7 +115,7 @@ function spanWithin({ x, base, y, height }: SpanBar, chart: Chart): SpanBar {
 }
 
 function labelSpan(
-  ctx: Chart['ctx'],
+  ctx: CanvasRenderingContext2D,
   bar: SpanBar,
   { name, mark, theme }: { readonly name: string; readonly mark: string; readonly theme: Theme },
 ): void {
@@ -145,7 +145,7 @@ function labelSpan(
 }
 
 function hatchSpan(
-  ctx: Chart['ctx'],
+  ctx: CanvasRenderingContext2D,
   { x, base, y, height }: SpanBar,
   { step, color }: { readonly step: number; readonly color: string },
 ): void {

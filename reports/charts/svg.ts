@@ -1,4 +1,4 @@
-import Chart, { type ChartItem } from 'chart.js/auto';
+import Chart from 'chart.js/auto';
 import type { ChartDefinition } from './definition.ts';
 import { type PictureSize, buildPictureConfig, loadCanvas } from './png.ts';
 
@@ -9,7 +9,7 @@ import { type PictureSize, buildPictureConfig, loadCanvas } from './png.ts';
 export function renderSvg(definition: ChartDefinition, size: PictureSize): Uint8Array {
   const { createCanvas, SvgExportFlag } = loadCanvas();
   const canvas = createCanvas(size.width, size.height, SvgExportFlag.ConvertTextToPaths);
-  const context = canvas.getContext('2d') as unknown as ChartItem;
+  const context = canvas.getContext('2d');
   const chart = new Chart(context, buildPictureConfig(definition, { ...size, scale: 1 }));
   const content = canvas.getContent();
   chart.destroy();

@@ -1,6 +1,6 @@
 // Joins the compiled modules into a few chunks, because Node.js spends more time on finding and linking
 // a small module than on running it. All entry points share the chunks, so a module exists only once.
-import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'rolldown';
 import {

@@ -64,6 +64,7 @@ describe('a simulated node refuses what would reach the real machine', () => {
     },
     'read a body as a Blob': async () => (await new Response('a').blob()).size,
     'read a body as FormData': async () =>
+      // oxlint-disable-next-line typescript/no-deprecated -- A node may still call it.
       (await new Response(new URLSearchParams('a=b')).formData()).get('a'),
     'used fs.promises.statfs': async ({ require }) =>
       typeof (await require('fs/promises').statfs('/')),
