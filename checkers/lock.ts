@@ -3,6 +3,7 @@ import type { OpEvent } from '../core/history/event.ts';
 import { decodeNumber, encodeInteger, isExactNumber } from '../core/exact-json.ts';
 import { type Operation, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
+import { isObject } from '../core/json.ts';
 import {
   type HistoryViolation,
   type Tally,
@@ -44,6 +45,10 @@ export interface LockOptions {
   readonly reentrant?: boolean;
   /** With `none`, only mutual exclusion is checked, and not tokens or writes. Default: `tokens`. */
   readonly fencing?: 'tokens' | 'none';
+  /** @internal Whether a lock has the lease that all its acquisitions ask for, if that is longer. Default: false. */
+  readonly grantsLongerLeases?: boolean;
+  /** @internal The fraction by which the clock of a node may run fast, and end a lease early. Default: 0. */
+  readonly clockDrift?: number;
 }
 
 interface Analysis extends Tallies<'twoHolders' | 'tokenOrder' | 'staleWrites' | 'lostLocks'> {
@@ -70,6 +75,7 @@ interface Analysis extends Tallies<'twoHolders' | 'tokenOrder' | 'staleWrites' |
  */
 export function lock(options: LockOptions = {}): Checker {
   const { lease = 'unknown', reentrant = false, fencing = 'tokens' } = options;
+  const { grantsLongerLeases = false, clockDrift = 0 } = options;
   const hasTokens = fencing === 'tokens';
   return {
     name: 'lock',
@@ -84,14 +90,19 @@ export function lock(options: LockOptions = {}): Checker {
       const analysis = createAnalysis(operations, reentrant);
       for (const own of groupByKey(operations).values()) {
         const doubts = analysis.perhaps.count();
-        checkHolds(analysis, computeHolds(own, lease));
+        const requestedMs = findRequestedLeaseMs(own);
+        const certainLease =
+          typeof lease === 'number'
+            ? Math.max(lease, grantsLongerLeases ? requestedMs : 0) / (1 + clockDrift)
+            : lease;
+        checkHolds(analysis, computeHolds(own, certainLease));
         const isHarmless = hasTokens && lease === 'unknown' && isFenced(own);
         analysis.isInconclusive ||= analysis.perhaps.count() > doubts && !isHarmless;
         if (hasTokens) {
           checkTokens(analysis, own);
           checkWrites(analysis, own);
         }
-        if (typeof lease === 'number') checkLost(analysis, own, lease);
+        if (typeof lease === 'number') checkLost(analysis, own, Math.max(lease, requestedMs));
       }
       const { acquired, tokens, writes, perhaps } = analysis;
       const { twoHolders, tokenOrder, staleWrites, lostLocks } = analysis;
@@ -106,6 +117,17 @@ export function lock(options: LockOptions = {}): Checker {
       });
     },
   };
+}
+
+/** Returns the shortest `leaseMs` among the acquisitions of a lock, or 0 if one has none. */
+function findRequestedLeaseMs(operations: readonly Operation[]): number {
+  let minMs = Infinity;
+  for (const { invoke } of operations) {
+    if (invoke.op !== 'acquire') continue;
+    const leaseMs = isObject(invoke.value) ? invoke.value.leaseMs : undefined;
+    minMs = Math.min(minMs, typeof leaseMs === 'number' ? leaseMs : 0);
+  }
+  return minMs === Infinity ? 0 : minMs;
 }
 
 function createAnalysis(operations: readonly Operation[], reentrant: boolean): Analysis {

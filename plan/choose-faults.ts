@@ -135,7 +135,9 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
   }
   const named = chooseNemeses(nemesis, scope);
   const kinds =
-    swarm !== null && isAllFaults(nemesis) ? drawFaults(named, nemesis ?? '', swarm, scope) : named;
+    swarm !== null && isAllFaults(nemesis)
+      ? addClaimedFault(drawFaults(named, nemesis ?? '', swarm, scope), named, context)
+      : named;
   if (kinds.length > 0) assertMajorityRemains(scope);
   return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, context)) };
 }
@@ -179,6 +181,18 @@ function drawFaults(
 ): readonly NemesisChoice[] {
   const drawn = removeExcludedFaults(swarm.faults(all), text, known);
   return drawn.length > 0 ? drawn : all;
+}
+
+/** No profile of a swarm aims at the faults of `mustSurvive`, so every second seed gets one of them, in turn. */
+function addClaimedFault(
+  drawn: readonly NemesisChoice[],
+  all: readonly NemesisChoice[],
+  { parts, seed }: FaultPlanContext,
+): readonly NemesisChoice[] {
+  const { mustSurvive = [] } = parts.system.traits ?? {};
+  const claimed = all.filter(({ nemesis }) => mustSurvive.includes(nemesis.name));
+  const added = seed % 2 === 0 ? undefined : claimed[Math.floor(seed / 2) % claimed.length];
+  return added === undefined ? drawn : mergeChoices([...drawn, added]);
 }
 
 /**
@@ -256,6 +270,7 @@ function createScope(context: FaultPlanContext): NemesisScope {
       (worldTraits[world].hasVirtualTime ? whySimulatedFaultUnsupported(system, fault) : null) ??
       whyFaultErasesMemory(system, fault),
     usual: workload.defaultFaults,
+    claimed: system.traits?.mustSurvive,
   };
 }
 

@@ -56,6 +56,8 @@ export interface NemesisScope {
   whyVariantImpossible?(fault: string): string | null;
   /** The workload's default faults, if it has any. */
   readonly usual?: readonly string[] | undefined;
+  /** The faults that the system claims to survive, which join the default ones and `all`. Default: none. */
+  readonly claimed?: readonly string[] | undefined;
 }
 
 /** Returns the assumption of a system that a kind of fault violates, or null. `all` leaves such a fault out. */
@@ -76,8 +78,16 @@ const defaultFaults = ['partition', 'kill'];
 /** Parses the requested faults, or returns the default ones. */
 export function chooseNemeses(text: string | undefined, scope: NemesisScope): NemesisChoice[] {
   const { usual = defaultFaults } = scope;
-  const possible = usual.filter((kind) => scope.impossible(kind) === null);
+  const possible = [
+    ...usual.filter((kind) => scope.impossible(kind) === null),
+    ...listClaimedKinds(scope).filter((kind) => !usual.includes(kind)),
+  ];
   return parseNemesis(text ?? (possible.join(',') || 'none'), scope);
+}
+
+/** Lists the faults that the system claims to survive, as far as they can be injected. */
+export function listClaimedKinds(scope: NemesisScope): readonly string[] {
+  return listAllFaults(scope).filter((kind) => scope.claimed?.includes(kind) === true);
 }
 
 /** Parses `--nemesis`, such as `partition,kill:leader`, `kill:web-2,reset:web/db`, `all`, `all,-power` or `none`. */
@@ -361,7 +371,9 @@ export function formatNemesisChoice(
 function listAllFaults(scope: NemesisScope): readonly string[] {
   const all = Object.values(scope.known ?? nemeses).filter(
     (nemesis) =>
-      (nemeses[nemesis.name] !== nemesis || isInAll(scope.world, nemesis)) &&
+      (nemeses[nemesis.name] !== nemesis ||
+        isInAll(scope.world, nemesis) ||
+        scope.claimed?.includes(nemesis.name) === true) &&
       isAvailableIn(scope.world, nemesis) &&
       scope.impossible(nemesis.name) === null &&
       listAllowedVariants(nemesis, scope).length > 0 &&

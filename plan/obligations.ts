@@ -9,18 +9,24 @@ import {
   declarationNames,
   listOpen,
   nameSize,
+  oblige,
 } from '../core/verdict/obligations.ts';
 import { faultAliases } from '../nemesis/catalog.ts';
+import { isAvailableIn } from '../core/faults/mechanisms.ts';
+import { getProcedure } from '../runner/procedure.ts';
 import { getNemeses } from './registry/parts.ts';
-import { namesFault } from './nemesis-choice.ts';
+import { isAllFaults, namesFault } from './nemesis-choice.ts';
 import type { ResolvedTest } from './resolve-test.ts';
 import { listNamedSizes } from './value-sizes.ts';
+import { removeExcludedFaults } from './excluded-faults.ts';
+import { whyFaultUnsupported } from './worlds/compatibility.ts';
 
 /** `plan` is that of any seed. It supplies the world, the size of the cluster and the canonical names of the faults. */
 export function listObligations(test: ResolvedTest, plan: Plan): Obligation[] {
   const sizes = listNamedSizes(test.parts, test.choices.valueSizes);
   return [
     ...listFaults(test, plan),
+    ...listClaimedFaults(test, plan),
     ...listDeclarations(test.parts.system, plan),
     ...sizes.map((size) => oblige('size', nameSize(size), 'no run wrote one')),
   ];
@@ -37,9 +43,17 @@ export function listWorkloadOperations({ parts, choices }: ResolvedTest): readon
 /** Lists what a single run owes. */
 export function listRunObligations(test: ResolvedTest, plan: Plan): Obligation[] {
   const reason = 'the run ended before it was sent; run longer';
+  // One seed of a swarm has only some of the faults. Its campaign answers for the others.
+  const isDrawn = ({ kind, name }: Obligation): boolean =>
+    kind !== 'fault' ||
+    test.choices.swarm === 'off' ||
+    plan.nemesis.some((each) => namesFault(each, name)) ||
+    !isClaimed(name);
+  const isClaimed = (name: string): boolean =>
+    test.parts.system.traits?.mustSurvive?.includes(name) === true;
   return [
     ...listWorkloadOperations(test).map((op) => oblige('operation', op, reason)),
-    ...listObligations(test, plan),
+    ...listObligations(test, plan).filter(isDrawn),
   ];
 }
 
@@ -82,6 +96,29 @@ function listFaults({ parts, choices }: ResolvedTest, plan: Plan): Obligation[] 
   });
 }
 
+/** The faults of `mustSurvive` are owed unless the user has chosen the faults, or has left these out. */
+function listClaimedFaults({ parts, choices }: ResolvedTest, { world }: Plan): Obligation[] {
+  const { nemesis = 'default', schedule } = choices;
+  const isChosen =
+    schedule !== undefined || !(nemesis.trim() === 'default' || isAllFaults(nemesis));
+  if (isChosen || getProcedure(parts.workload).planner !== undefined) return [];
+  const known = getNemeses(parts.system);
+  const claimed = (parts.system.traits?.mustSurvive ?? []).flatMap((kind) => {
+    const fault = known[kind];
+    return fault === undefined ? [] : { nemesis: fault, variants: fault.variants };
+  });
+  return removeExcludedFaults(claimed, nemesis, known).map(({ nemesis: fault }) => {
+    const why = isAvailableIn(world, fault)
+      ? (whyFaultUnsupported(parts.system, fault.name, world) ?? 'no conclusive run injected it')
+      : `--world ${world} lacks it`;
+    return oblige(
+      'fault',
+      fault.name,
+      `\`mustSurvive\` names it, but ${why}; --nemesis chooses other faults`,
+    );
+  });
+}
+
 /** Replaces an alias, such as `latency`, with the first of its faults that the plan has. */
 function resolveAlias(fault: string, plan: Plan, known: Readonly<Record<string, Nemesis>>): string {
   const [kind = fault, ...details] = fault.split(':');
@@ -115,7 +152,3 @@ function listDeclarations({ traits = {}, launch, simulation }: System, plan: Pla
 const hashAdvice =
   '`leaderReports` declares them, but no two nodes reported a `stateHash` for one `appliedIndex`';
 const termAdvice = '`leaderReports` declares them, but no leader reported a `term`';
-
-export function oblige(kind: Obligation['kind'], name: string, reason: string): Obligation {
-  return { kind, name, isRequired: true, reason };
-}

@@ -11,7 +11,7 @@ import {
   type NemesisChoice,
   planRounds,
 } from '../runner/faults/fault-plan.ts';
-import { type NemesisScope, chooseFaultOfRole } from './nemesis-choice.ts';
+import { type NemesisScope, chooseFaultOfRole, listClaimedKinds } from './nemesis-choice.ts';
 
 /** The default faults of a role's own nodes. A quorum gets those of a system without roles. */
 const faultsByKind: Readonly<Record<Exclude<RoleKind, 'quorum'>, readonly string[]>> = {
@@ -53,11 +53,11 @@ export function listRoleFaults(
   const isDatabase = (name: string): boolean => databases.some(({ role }) => role === name);
   // A server that the user started is not part of the topology, so any role may depend on it.
   const hasExternalServer = databases.some(({ server }) => typeof server !== 'string');
+  const claimed = listClaimedKinds(scope);
   const listOf = ({ name: role, kind: roleKind, dependsOn }: Role) => [
-    ...(roleKind === 'quorum' ? scope.usual : faultsByKind[roleKind]).map((kind) => ({
-      kind,
-      role,
-    })),
+    ...[
+      ...new Set([...(roleKind === 'quorum' ? scope.usual : faultsByKind[roleKind]), ...claimed]),
+    ].map((kind) => ({ kind, role })),
     // Such a leader usually holds a lease in the other role, which can expire during a pause.
     ...(roleKind === 'quorum' && dependsOn.length > 0
       ? [{ kind: 'pause', variant: 'leader', role }]

@@ -65,7 +65,10 @@ export function shouldMeasureSizes({ workload, system }: Parts): boolean {
 
 /** Returns the value of `--value-sizes` that reproduces a plan. */
 export function formatValueSizes(plan: Plan, system: System): string | undefined {
-  const declared = listDeclaredSizes(getWorkload(plan.workload, system), system) ?? [];
+  const hasSizes = system.traits?.valueSizes !== undefined;
+  const declared = hasSizes
+    ? (listDeclaredSizes(getWorkload(plan.workload, system), system) ?? [])
+    : [];
   const planned = (plan.valueSizes ?? []).join(',');
   return planned === declared.join(',') ? undefined : planned || 'none';
 }

@@ -18,12 +18,13 @@ export interface SectionOptions {
    * A lock that is held for whole leases, and requested only just after the system has answered.
    * It is then held across outages, and no request that timed out takes it unseen after a restart.
    */
-  readonly longLock?: Key;
+  readonly longLock?: { readonly key: Key; readonly leaseMs: number };
 }
 
 /** A worker's critical section, chosen at random when it requests the lock. */
 interface Section {
   readonly lock: Key;
+  readonly leaseMs: number;
   readonly writes: number;
   /** A pause before the last write, or before the release if there is none. It may exceed the lease, like that of a stopped process. */
   readonly awayNs: number;
@@ -48,6 +49,8 @@ const pausedShare = 0.1;
 const maxHoldShare = 0.5;
 /** The long lock is requested rarely, so that few requests meet the beginning of an outage. */
 const longLockRequestsPerLease = 6;
+/** With longer pauses, no request may fall between two outages. */
+const maxLongLockPauseNs = 1e9;
 
 /**
  * Generates critical sections: a worker acquires a lock, writes with its fencing token, and
@@ -92,13 +95,19 @@ function sections(
       const worker = event.process % options.workers;
       const before = stages[worker] ?? outside;
       const after = follow(options, before, event);
-      const { longLock, leaseMs } = options;
+      const { longLock } = options;
       const isAnswered = event.phase === 'ok' || event.reason === 'mismatch';
       const isDue = longLock !== undefined && event.timeNs >= longLockDueNs;
       if (isDue && isAnswered && after.at === 'outside') {
-        const section = { lock: longLock, writes: 0, awayNs: leaseMs * 1e6 };
+        const section = {
+          lock: longLock.key,
+          leaseMs: longLock.leaseMs,
+          writes: 0,
+          awayNs: longLock.leaseMs * 1e6,
+        };
         const requesting = stages.with(worker, { at: 'outside', fromNs: 0, section });
-        const dueNs = event.timeNs + section.awayNs / longLockRequestsPerLease;
+        const dueNs =
+          event.timeNs + Math.min(maxLongLockPauseNs, section.awayNs / longLockRequestsPerLease);
         return sections(options, requesting, dueNs);
       }
       return after === before ? self : sections(options, stages.with(worker, after), longLockDueNs);
@@ -135,7 +144,7 @@ function step(options: SectionOptions, stage: Stage, { timeNs, rng }: GeneratorC
   if (stage.fromNs > timeNs) return { kind: 'wait', untilNs: stage.fromNs };
   if (stage.at === 'outside') {
     const section = stage.section ?? chooseSection(options, rng);
-    const op = { op: 'acquire', key: section.lock, value: { leaseMs: options.leaseMs } };
+    const op = { op: 'acquire', key: section.lock, value: { leaseMs: section.leaseMs } };
     return { kind: 'op', op, then: { at: 'asking', section } };
   }
   const { section, token, writesLeft } = stage;
@@ -150,11 +159,12 @@ function chooseSection(options: SectionOptions, rng: Rng): Section {
   const { locks, isFenced, longLock } = options;
   const lock = rng.pick(locks);
   const writes = isFenced ? rng.int(1, 3) : 0;
-  if (rng.float() < pausedShare) return { lock, writes, awayNs: 2 * options.leaseMs * 1e6 };
+  const common = { lock, leaseMs: options.leaseMs, writes };
+  if (rng.float() < pausedShare) return { ...common, awayNs: 2 * options.leaseMs * 1e6 };
   const holdShare = isFenced ? 0 : rng.float() * maxHoldShare;
   // Beside the long lock, the others change hands often under any lease.
   const spanMs = longLock === undefined ? options.leaseMs : Math.min(options.leaseMs, leaseMs);
-  return { lock, writes, awayNs: Math.round(holdShare * spanMs * 1e6) };
+  return { ...common, awayNs: Math.round(holdShare * spanMs * 1e6) };
 }
 
 /** Returns a worker's stage after one of its operations has completed. */

@@ -74,6 +74,16 @@ describe('a lock with only acquire and release', () => {
     }
   });
 
+  it.each([
+    [true, 'valid'],
+    [false, 'invalid'],
+  ])('that is durable (%s) is %s with the default lease', async (isDurable, expected) => {
+    for (const seed of [1, 2, 3]) {
+      const run = await runScript(createLock({ isDurable }), { ...restarts, seed });
+      expect(run.valid, run.reason).toBe(expected);
+    }
+  });
+
   it('says that restarts were not tested if every outage outlasts the lease', async () => {
     const run = await runScript(createLock({}), { ...restarts, lease: '100ms' });
     expect(run.exercised?.notTried.join()).toContain('a lock held across a restart');

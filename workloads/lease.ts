@@ -8,6 +8,8 @@ import { type SectionOptions, prioritizeHolders } from './critical-sections.ts';
 import { pending } from './generators/combinators.ts';
 import { createLockTest } from './lock-smoke-test.ts';
 import { lock, getSectionOptions } from './lock.ts';
+import { listUsedKeys } from './final-reads.ts';
+import { lastAcquisitions } from './last-acquisitions.ts';
 
 /**
  * Models leader leases: a holder works, renews its lease in time, and releases the lock if a
@@ -19,6 +21,14 @@ export const lease: Workload = {
   summary: 'renewed leases: no other client may acquire a lock while its holder keeps renewing it',
   operations: ['acquire', 'renew-lease', 'release', 'guarded-write'],
   smokeTest: (options) => createLockTest(getSectionOptions(options), { renews: true }),
+  // It has no long lock, because its holders must renew their leases.
+  listUntried: (options, ...facts) => {
+    const { leaseMs } = getSectionOptions(options);
+    const checkerOptions = { ...options.checkerOptions, lease: leaseMs };
+    return lock.listUntried?.({ ...options, checkerOptions }, ...facts) ?? [];
+  },
+  finalGenerator: (options, history) =>
+    lastAcquisitions({ ...getSectionOptions(options), locks: listUsedKeys(history) }),
   generator: (options) =>
     holders(
       getSectionOptions(options),

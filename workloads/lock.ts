@@ -13,6 +13,8 @@ import { lastAcquisitions } from './last-acquisitions.ts';
 
 /** The number of clients that contend for one lock. */
 const clientsPerLock = 3;
+/** The lease of the long lock outlasts an outage. Many services would refuse one of more than a minute. */
+const longLeaseMs = 30_000;
 
 export const lock: Workload = {
   name: 'lock',
@@ -20,11 +22,21 @@ export const lock: Workload = {
     'locks with leases: mutual exclusion and, with fencing tokens, no write by a former holder',
   operations: ['acquire', 'release', 'guarded-write'],
   optional: { operations: ['guarded-write'], otherwise: { fencing: 'none' } },
-  generator: (options) => criticalSections(reserveLongLock(getSectionOptions(options))),
-  finalGenerator: (options, history) =>
-    lastAcquisitions({ ...getSectionOptions(options), locks: listUsedKeys(history) }),
+  generator: (options) => criticalSections(reserveLongLock(options)),
+  finalGenerator(options, history) {
+    const { longLock } = reserveLongLock(options);
+    // Waiting for the long lease would show nothing that the other locks do not.
+    const skipped =
+      longLock?.leaseMs === longLeaseMs && mayChooseLease(options) ? longLock.key : undefined;
+    const locks = listUsedKeys(history).filter((key) => key !== skipped);
+    return lastAcquisitions({ ...getSectionOptions(options), locks });
+  },
   smokeTest: (options) => createLockTest(getSectionOptions(options), { renews: false }),
-  ...checkedBy('lock', (options) => ({ lease: getSectionOptions(options).leaseMs })),
+  ...checkedBy('lock', (options) => ({
+    lease: getSectionOptions(options).leaseMs,
+    grantsLongerLeases: mayChooseLease(options),
+    clockDrift: options.conditions?.clocks.drift ?? 0,
+  })),
   isMisused: releasesOthers,
   // Without fencing tokens, a restart that forgets locks shows only in a lock that is held across it.
   listUntried(options, history, outages) {
@@ -32,11 +44,22 @@ export const lock: Workload = {
     const isTested = listContestedHolds(history).some(({ fromNs, toNs }) =>
       outages.some(({ stopNs, startNs }) => fromNs < stopNs && startNs < toNs),
     );
-    return isTested
-      ? []
-      : ['a lock held across a restart (none was requested again in time; use a longer --lease)'];
+    if (isTested) return [];
+    const waiver = explainNoLongHold(options, history);
+    const reason =
+      waiver ?? 'none was requested again in time; run longer, or use a longer --lease';
+    return [{ name: 'a lock held across a restart', reason, isRequired: waiver === undefined }];
   },
 };
+
+/** Says why a run need not hold a lock across a restart. */
+function explainNoLongHold(options: WorkloadOptions, history: History): string | undefined {
+  if (!mayChooseLease(options)) return 'none was requested again in time; use a longer --lease';
+  if (reserveLongLock(options).longLock === undefined)
+    return `that needs ${2 * clientsPerLock} clients and two keys`;
+  const isRefused = operationsOf(history).some(({ complete }) => complete?.reason === 'mismatch');
+  return isRefused ? undefined : 'the service waits for a lock, and never says that it is held';
+}
 
 /** Lists the periods from a grant to the response to another request for that lock within the lease. */
 function listContestedHolds(
@@ -94,10 +117,19 @@ export function getSectionOptions(options: WorkloadOptions): SectionOptions {
 }
 
 /** With fencing tokens, a restart that forgets the locks shows in the next token. */
-function reserveLongLock(options: SectionOptions): SectionOptions {
-  const [longLock, ...locks] = options.locks;
-  if (options.isFenced || longLock === undefined || locks.length === 0) return options;
-  return { ...options, locks, longLock };
+function reserveLongLock(workloadOptions: WorkloadOptions): SectionOptions {
+  const options = getSectionOptions(workloadOptions);
+  const [key, ...locks] = options.locks;
+  if (options.isFenced || key === undefined || locks.length === 0) return options;
+  const leaseMs = mayChooseLease(workloadOptions) ? longLeaseMs : options.leaseMs;
+  return { ...options, locks, longLock: { key, leaseMs } };
+}
+
+/** Whether the service grants the lease that a client asks for, and the user has named none. */
+function mayChooseLease({ checkerOptions, settings, undeclared = [] }: WorkloadOptions): boolean {
+  return (
+    (checkerOptions?.lease ?? settings?.lockLeaseMs) === undefined && !undeclared.includes('lease')
+  );
 }
 
 function locksOf({ keys, concurrency }: WorkloadOptions): readonly Key[] {

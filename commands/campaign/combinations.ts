@@ -17,6 +17,8 @@ export interface Combination extends ProgramProfile {
   readonly workload: string;
   /** Arguments of `dtest run`. They are parsed whenever a planner is created. */
   readonly words: readonly string[];
+  /** Identifies the program and its system file. Absent for a bundled system. */
+  readonly fingerprint?: string | undefined;
   /** The seeds from which others are derived. Present only with `--breed`. */
   readonly parents?: readonly Parent[];
   /** The default of `--date` when the campaign began, if its system has one. */

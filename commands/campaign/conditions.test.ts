@@ -117,7 +117,12 @@ const withoutEvidence: Readonly<Record<string, readonly [Digest[], string, strin
 };
 
 // bugs/bugs.test.ts has the cases that need a bug file.
-const ofBugFiles = ['no-known-bug-grew', 'every-bug-has-a-system', 'fixed-bugs-were-tried'];
+const ofBugFiles = [
+  'no-known-bug-grew',
+  'every-bug-has-a-system',
+  'fixed-bugs-were-tried',
+  'some-run-escaped-known-bugs',
+];
 
 it.each(campaignConditions.filter(({ id }) => !ofBugFiles.includes(id)))(
   'a campaign is not valid without $id',

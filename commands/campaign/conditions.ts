@@ -17,6 +17,7 @@ import { describeUntried } from '../../reports/campaign/untried.ts';
 import { describeCombination } from '../../reports/campaign/tables.ts';
 import { count, plural } from '../../reports/format.ts';
 import { workFinished } from '../../runner/verdict/shared-conditions.ts';
+import { isDoubt } from '../../diagnosis/bugs/identity.ts';
 import type { Gap } from './digest.ts';
 
 export interface CampaignFacts extends Pick<
@@ -136,6 +137,16 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
       );
     },
   },
+  // Such a run may go on after a restart, but a node never gets further than to that crash.
+  requireEvidence('some-run-escaped-known-bugs', ({ bugs, shard }) =>
+    bugs
+      .filter((bug) => bug.status === 'known' && !isDoubt(bug) && shard === undefined)
+      .filter((bug) => bug.count > 0 && bug.count === bug.of)
+      .map(
+        ({ title }) =>
+          `a known bug showed in every run, and may hide whatever comes after it: ${title}; fix it, or add seeds or a combination without it`,
+      ),
+  ),
   // A shard has only some of the seeds, so `merge` decides this.
   requireEvidence('everything-was-tried', ({ obligations = [], shard }) => {
     const missing = describeUntried(obligations, ({ isRequired }) => isRequired);

@@ -89,8 +89,9 @@ export async function planFurtherWorkloads<Planner extends MeasuredPlanner>(
 
   for (const name of listUnusedOperations(system, chosen).map(toClientName)) {
     if (owed.has(name)) continue;
-    const reason = 'no workload fits the client; see dtest list workloads';
-    owe({ kind: 'operation', name, isRequired: false, reason });
+    const reason =
+      'no workload fits the client; see dtest list workloads, or remove it from the client';
+    owe({ kind: 'operation', name, isRequired: hasUsersClient(plan, system), reason });
   }
   return { planners, obligations: [...owed.values()] };
 }

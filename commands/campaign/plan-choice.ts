@@ -2,19 +2,25 @@
 import { formatArguments, readArguments } from '../../plan/options/arguments.ts';
 import { selectApplicable } from '../../plan/checker-options.ts';
 import type { MeasuredProgram } from '../../plan/measure-program.ts';
-import { listObligations, listWorkloadOperations, oblige } from '../../plan/obligations.ts';
+import { listObligations, listWorkloadOperations } from '../../plan/obligations.ts';
 import { type RunFlags, type TestFlags, runOptions } from '../../plan/options.ts';
 import { type ResolvedTest, prepareTest, resolveTest } from '../../plan/resolve-test.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { findSystem } from '../../plan/registry/find-system.ts';
 import { hasUsersClient, listUnusedOperations } from '../../plan/registry/further-workloads.ts';
 import { describeErasingFaults } from '../../plan/worlds/in-memory.ts';
-import { type Obligation, createUntried, nameSize } from '../../core/verdict/obligations.ts';
+import {
+  type Obligation,
+  createUntried,
+  nameSize,
+  oblige,
+} from '../../core/verdict/obligations.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { type Combination, type Planner, bindPlanner, extendPlanner } from './combinations.ts';
 import { listUndeclared, planFurtherWorkloads } from './further-planners.ts';
 import { nameOperation } from './run-evidence.ts';
 import { getNodeKind, isWorldName, worldTraits } from '../../core/cluster/world-traits.ts';
+import { computeFingerprint } from '../../plan/fingerprint.ts';
 
 /** One value for each flag that the campaign varies. */
 export type Choice = ReadonlyMap<string, string>;
@@ -117,6 +123,7 @@ async function createMeasuredPlanner(
   const combination: Combination = {
     workload: parts.workload.name,
     words: [...words, ...added],
+    fingerprint: computeFingerprint(parts.system, plan),
     ...profile,
     ...(hasCostlyStarts === true && { hasCostlyStarts }),
     ...(date !== undefined && { date }),

@@ -8,7 +8,7 @@ import {
   upgradePattern,
 } from '../shared/readers/upgrade-identity.ts';
 import { quoteSavedCommand } from '../shared/saved-data/saved-command.ts';
-import { createUntried } from '../../core/verdict/obligations.ts';
+import { parseUntried } from '../../core/verdict/obligations.ts';
 import type { BugIdentity } from '../../core/verdict/bug.ts';
 import { formatIdentity, isSameBug } from '../../diagnosis/bugs/identity.ts';
 import { formatPattern } from '../../diagnosis/bugs/matching.ts';
@@ -49,7 +49,7 @@ type StoredCombination = Combination & {
 };
 
 function upgradeCombination({ revision: _, notTried, ...saved }: StoredCombination): Combination {
-  const untried = (notTried ?? []).map((phrase) => createUntried(phrase));
+  const untried = (notTried ?? []).map(parseUntried);
   return {
     ...saved,
     words: upgradeWords(saved.words),

@@ -18,7 +18,12 @@ import type { CampaignLimits } from './campaign-stop.ts';
 import { type CampaignChoices, campaignPlanOptions } from './options.ts';
 import { formatQueueAddress, parseQueueUrl } from './queue/queue-url.ts';
 import { type SavedProgress, restoreProgress } from './saved-progress.ts';
-import { createSavedPlanner, getSavedSystem, standsFor } from './saved-planners.ts';
+import {
+  assertSameProgram,
+  createSavedPlanner,
+  getSavedSystem,
+  standsFor,
+} from './saved-planners.ts';
 import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
 import { type SeedRange, countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
 import { countIncludedRuns } from './seed-shares.ts';
@@ -204,6 +209,8 @@ async function resumeCampaign(
   const planners = await Promise.all(
     plan.combinations.map((each) => createSavedPlanner(each, trust)),
   );
+  for (const planner of planners)
+    assertSameProgram(planner, `start a new campaign: ${plan.command}`);
   const seeds = parseSeeds(plan.seeds);
   const shard = parseShard(plan.shard);
   const earlier = restoreProgress(results, seeds, await loadScopes(planners));

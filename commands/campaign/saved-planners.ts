@@ -3,6 +3,8 @@ import { parseArguments } from '../../plan/options/arguments.ts';
 import { isPath } from '../../plan/registry/find-system.ts';
 import { runOptions } from '../../plan/options.ts';
 import { type ValueTrust, admitSystem, assertValuesTrusted } from '../shared/saved-data/trust.ts';
+import { computeFingerprint } from '../../plan/fingerprint.ts';
+import { UsageError } from '../../core/failure.ts';
 import { type Combination, type Planner, createPlanner } from './combinations.ts';
 
 /** Where saved combinations came from, and what the user allowed them. */
@@ -26,6 +28,17 @@ export async function createSavedPlanner(
   const planner = await createPlanner(combination, named ?? admitSystem(saved, trust.origin));
   assertValuesTrusted(planner.planFor(0), planner.parts.system, trust);
   return planner;
+}
+
+/** Throws `UsageError` unless new runs of a saved combination would test the program of its earlier runs. */
+export function assertSameProgram(planner: Planner, remedy: string): void {
+  const { combination, parts } = planner;
+  if (combination.fingerprint === undefined) return;
+  const found = computeFingerprint(parts.system, planner.planFor(0));
+  if (found === combination.fingerprint) return;
+  throw new UsageError(
+    `expected the program with which the campaign began, but ${parts.system.name} or its system file has changed (fingerprint ${found ?? 'none'} instead of ${combination.fingerprint}); ${remedy}`,
+  );
 }
 
 /** The value of `--system` in a combination. */

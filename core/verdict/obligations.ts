@@ -3,8 +3,8 @@
 import { type Condition, requireEvidence } from './decision.ts';
 
 /**
- * A `situation` is something that often breaks real systems, such as a failover. It is never required, and a
- * run lists it only if it did not occur. A `request` is an operation of a system's `api`.
+ * A `situation` is something that often breaks real systems, such as a failover. A run
+ * lists it only if it did not occur. A `request` is an operation of a system's `api`.
  */
 export type ObligationKind =
   | 'workload'
@@ -19,7 +19,10 @@ export interface Obligation {
   readonly kind: ObligationKind;
   /** A noun phrase, which is unique within its kind. */
   readonly name: string;
-  /** Whether a test is `UNKNOWN` without it. Anything else is reported as "not tried". */
+  /**
+   * Whether a test is `UNKNOWN` without it. That holds for what the user has declared or asked for, and for each
+   * standard step. Only what is waived, or is an extra of dtest's, is optional, and is reported as "not tried".
+   */
   readonly isRequired: boolean;
   /** Why it was not done, as a clause. Before the test, this is what to say if no run knows better. */
   readonly reason?: string;
@@ -37,13 +40,26 @@ export function getObligationId({ kind, name }: Pick<Obligation, 'kind' | 'name'
   return `${kind} ${name}`;
 }
 
-/** Returns an entry for something optional that was not tested. */
+/** Returns an open entry, which keeps a test from passing until evidence discharges it. */
+export function oblige(kind: ObligationKind, name: string, reason: string): RecordEntry {
+  return { kind, name, isRequired: true, exercised: 0, reason };
+}
+
+/**
+ * Returns an open entry that does not keep a test from passing. That needs a reason: the declaration or the
+ * refusal that waives it, or why an extra that dtest adds by itself did not occur.
+ */
 export function createUntried(
   name: string,
-  reason?: string,
+  reason: string,
   kind: ObligationKind = 'situation',
 ): RecordEntry {
-  return { kind, name, isRequired: false, exercised: 0, ...(reason !== undefined && { reason }) };
+  return { ...oblige(kind, name, reason), isRequired: false };
+}
+
+/** Returns the optional entry of a phrase that includes its reason, as older results and custom workloads have them. */
+export function parseUntried(phrase: string): RecordEntry {
+  return { kind: 'situation', name: phrase, isRequired: false, exercised: 0 };
 }
 
 /** Adds the evidence to what was asked for. An obligation of which nothing was observed stays open. */

@@ -7,6 +7,7 @@ import type { Rng } from '../math/rng.ts';
 import type { Settings } from '../options/settings.ts';
 import type { SmokeCase, SmokeTest } from './smoke-test.ts';
 import type { Verdict } from '../verdict/verdict.ts';
+import type { SimulatedEnvironment } from '../simulation/environment.ts';
 
 /** `maelstrom`: the operations of Maelstrom's workloads, some of which have no key. */
 export type Dialect = 'maelstrom';
@@ -78,13 +79,16 @@ export interface Workload {
   isMisused?(options: WorkloadOptions, history: History): boolean;
   /**
    * Lists what its operations did not test, for "not tried". `outages` has the times at
-   * which nodes with state were stopped and started again.
+   * which nodes with state were stopped and started again. An entry with `isRequired` makes the run `UNKNOWN`.
    */
   readonly listUntried?: (
     options: WorkloadOptions,
     history: History,
     outages: readonly { readonly stopNs: number; readonly startNs: number }[],
-  ) => readonly string[];
+  ) => readonly (
+    | string
+    | { readonly name: string; readonly reason: string; readonly isRequired: boolean }
+  )[];
   /** @internal Its operations are a user's, whatever their names. */
   readonly hasCustomOperations?: boolean;
   /** @internal Its generator is a user's. It may end, stop using some operations, or assume an empty system. */
@@ -175,6 +179,10 @@ export interface WorkloadOptions {
   readonly checkerOptions?: PlannedCheckerOptions;
   /** @internal As in the plan. */
   readonly checksMismatches?: boolean;
+  /** @internal As in the plan. */
+  readonly undeclared?: readonly string[];
+  /** @internal As in the plan. */
+  readonly conditions?: SimulatedEnvironment;
 }
 
 /** A custom workload. It may have any field of a bundled one, and has short forms for some. */

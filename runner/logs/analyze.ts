@@ -23,7 +23,12 @@ import type { Circumstances, Declarations, ObservedOutage } from '../findings/ob
 import { type JudgedCrash, isViolation } from '../verdict/crashes.ts';
 import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { parseAssertion } from './assertions.ts';
-import { namesDiskError, reportsDefect, reportsRuntimeError } from './defects.ts';
+import {
+  namesDiskError,
+  reportsCaughtDefect,
+  reportsDefect,
+  reportsRuntimeError,
+} from './defects.ts';
 import {
   type LineOrigin,
   type LogRecords,
@@ -39,6 +44,7 @@ import {
   normalizeLine,
 } from './uncaught-exceptions.ts';
 import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
+import { isLink } from './python-tracebacks.ts';
 
 export interface LogCheckerOptions extends Circumstances, LogRecords {
   /** Absent if dtest did not watch the nodes' processes. */
@@ -177,11 +183,18 @@ function sortLines(
         `failed assertion on ${node}: ${message} (${location})`,
       );
     }
-    if (name === undefined && (assertion !== undefined || !reportsRuntimeError(line))) return '';
+    // Within the report of an exception, only its whole chain tells a defect from a handled error.
+    const isCaughtDefect =
+      reportsCaughtDefect(line) &&
+      !isLink(removeTimeLabel(lines[at + 2] ?? '')) &&
+      !exceptions.some(({ span }) => span[0] <= at && at <= span[1]);
+    const isRuntimeError = isCaughtDefect || reportsRuntimeError(line);
+    if (name === undefined && (assertion !== undefined || !isRuntimeError)) return '';
     const text = normalizeLine(line);
     const crash = findCrash(text, () => locate(at));
     if (crash !== undefined) return isViolation(crash) ? line : '';
-    const isDefect = reportsDefect(text) || findException()?.isRuntimeError === true;
+    const isDefect =
+      isCaughtDefect || reportsDefect(text) || findException()?.isRuntimeError === true;
     if (name !== undefined && isUnhandled(line)) {
       const cause = signatures.loggedFailure(name, classifyLogLine(text));
       return report(cause, `${node} logged a ${name} ${where}: ${text}`, isDefect) ? line : '';

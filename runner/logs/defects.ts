@@ -76,6 +76,11 @@ export function reportsDefect(line: string): boolean {
   return reportsRuntimeError(line) || memoryReport.test(line);
 }
 
+// `fetch` reports a network error as a TypeError.
+const ofNode = String.raw`TypeError(?!: (?:fetch failed|terminated))|RangeError(?!: Array buffer allocation failed)|ReferenceError`;
+const ofJava = String.raw`java\.(?:lang|util)\.(?:NullPointer|\w*IndexOutOfBounds|ClassCast|Arithmetic|NegativeArraySize|ConcurrentModification|StackOverflow)`;
+const ofPython = '(?:Attribute|Type|Index|Key|Name|UnboundLocal|ZeroDivision|Recursion)Error';
+
 /**
  * For each language, the errors that the runtime itself raises for a wrong program. They are matched
  * against the messages of an uncaught exception and of all its causes. A lack of
@@ -83,11 +88,23 @@ export function reportsDefect(line: string): boolean {
  */
 export const runtimeErrors = {
   go: /^\t?panic: (?:runtime error: |interface conversion: |assignment to entry in nil map|(?:close of|send on) \w+ channel|sync: (?:negative )?WaitGroup )|^fatal error: (?!.*(?:out of memory|cannot allocate|newosproc))/,
-  // `fetch` reports a network error as a TypeError.
-  node: /^(?:TypeError(?!: (?:fetch failed|terminated))|RangeError(?!: Array buffer allocation failed)|ReferenceError)\b/,
-  java: /^(?:Exception in thread "[^"]*"|Caused by:|Suppressed:) java\.(?:lang|util)\.(?:NullPointer|\w*IndexOutOfBounds|ClassCast|Arithmetic|NegativeArraySize|ConcurrentModification|StackOverflow)/,
+  node: new RegExp(String.raw`^(?:${ofNode})\b`),
+  java: new RegExp(`^(?:Exception in thread "[^"]*"|Caused by:|Suppressed:) ${ofJava}`),
   rust: /index out of bounds|out of range for slice|slice index starts at|`Option::unwrap\(\)` on a `None`|attempt to .*(?:overflow|by zero|divisor of zero)|already (?:mutably )?borrowed|has overflowed its stack/,
-  python: /^(?:Attribute|Type|Index|Key|Name|UnboundLocal|ZeroDivision|Recursion)Error\b/,
+  python: new RegExp(String.raw`^${ofPython}\b`),
   cpp: /instance of 'std::(?:out_of_range|length_error|bad_(?:optional_access|variant_access|any_cast|cast|function_call|weak_ptr))'/,
   erlang: /[{(,](?:badarith|badarg|badfun|badarity|undef),/,
 } as const;
+
+/** A logger may put anything before an error, or wrap it in JSON. Its name alone may be a part of the source. */
+const caughtError = new RegExp(
+  String.raw`\b(?:${ofNode}|${ofPython}(?<!TypeError))(?: \[\w+\])?: \S|\b${ofJava}`,
+);
+
+/** Whether a line reports an error of a wrong program that the program has caught, in any language. */
+export function reportsCaughtDefect(line: string): boolean {
+  return (
+    caughtError.test(line) ||
+    [runtimeErrors.rust, runtimeErrors.erlang].some((each) => each.test(line))
+  );
+}

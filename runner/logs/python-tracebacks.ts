@@ -68,7 +68,7 @@ function readPart(lines: readonly string[], start: number, limit: number): Part 
   };
 }
 
-function isLink(line: string | undefined): boolean {
+export function isLink(line: string | undefined): boolean {
   return line === causeLink || line === contextLink;
 }
 

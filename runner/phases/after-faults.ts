@@ -3,7 +3,7 @@ import type { Verdict } from '../../core/verdict/verdict.ts';
 import { worldTraits, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 import { verifyHealing } from '../faults/healing.ts';
-import { type Recovery, checkRecovery, readBack, shouldRestart } from './recovery.ts';
+import { type Recovery, checkRecovery, readBack } from './recovery.ts';
 import { detectSplitBrain } from './split-brain.ts';
 import { recoverWithRestarts } from '../faults/restarts.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
@@ -50,17 +50,11 @@ export async function recoverFromFaults(
   using longWait = isWorthWaiting ? new RecoveryWait({ ...run, recoveryTimer }) : undefined;
   const context = { ...run, longWait, recoveryTimer };
   const isHealed = (): boolean => unhealed === null && earlyStop.explainLostControl() === null;
-  const facts = {
-    ...(await verifyHealingIfPossible(context, unhealed)),
-    ...(await describeStoredData(context)),
-  };
+  const healing = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
   await workers.awaitLateResponses(earlyStop.signal);
-  if (isDecided) {
-    const recovery = await readBack(context, notRecovered);
-    const storesNoData = isHealed() && test.plan.fullRestart && !(await shouldRestart(context));
-    return { ...recovery, facts: { ...facts, ...(storesNoData && { storesNoData }) } };
-  }
+  const facts = { ...healing, ...(isHealed() && (await describeStoredData(context))) };
+  if (isDecided) return { ...(await readBack(context, notRecovered)), facts };
   const resumed = test.plan.operations && standstill.resumed;
   const recovery = await checkRecovery(context, { driver, mainEndNs, notRecovered, resumed });
   if (!isHealed() || earlyStop.violated()) return { ...recovery, facts };
@@ -112,11 +106,10 @@ async function findOutage(
   return (await examineFailover(context)) ?? readWithStoppedNodes(context);
 }
 
-/** A simulated program may lose the power of all nodes without a final restart, which would show this. */
+/** If a restart loses data, this fact tells a store in memory from one that saves too late. */
 async function describeStoredData(context: RunContext): Promise<Cluster['facts']> {
-  return mayStopNodes(context) && !(await storesData(context.cluster))
-    ? { storesNoData: true }
-    : {};
+  const restarts = mayStopNodes(context) || context.test.plan.fullRestart === true;
+  return restarts && !(await storesData(context.cluster)) ? { storesNoData: true } : {};
 }
 
 async function verifyHealingIfPossible(

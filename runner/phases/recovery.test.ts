@@ -9,6 +9,7 @@ import {
   runScript,
   createStore,
 } from '../testing/scripted-cluster.ts';
+import { getBundledParts } from '../../plan/registry/parts.ts';
 
 const partition = { nemesis: 'partition', time: '6s', opsPerKey: 10 };
 
@@ -200,6 +201,13 @@ describe('the restart of all nodes', () => {
     };
   }
 
+  it("finds the loss of a user's program that wrote no file", async () => {
+    const launch = { ...getBundledParts('rw', 'raft').system.launch, isUserProgram: true } as const;
+    const script = { respond: savesLate(), storesData: false, system: { launch } };
+    const run = await runScript(script, { time: '6s' });
+    expect([run.valid, run.execution.facts.storesNoData]).toEqual(['invalid', true]);
+  });
+
   it('finds writes that were acknowledged before they were saved, and so does a replay', async () => {
     const options = { time: '6s' };
     const run = await runScript({ respond: savesLate(), storesData: true }, options);
@@ -232,7 +240,7 @@ describe('the restart of all nodes', () => {
   });
 
   it.each<[string, Partial<Script>]>([
-    ['nodes store no data', { storesData: false }],
+    ['the nodes of a bundled system store no data', { storesData: false }],
     ['the system opts out', { storesData: true, system: { traits: { fullRestart: false } } }],
   ])('is left out if %s', async (_, script) => {
     expect((await runScript({ respond: savesLate(), ...script }, { time: '6s' })).valid).toBe(

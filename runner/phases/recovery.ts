@@ -24,7 +24,7 @@ import { createRecoveryVerdict, describeOutage } from './recovery-verdict.ts';
 import { readAppliedTargets, waitForAppliedTargets, type AppliedTargets } from './catch-up.ts';
 import { findLastFault } from './outages/late-faults.ts';
 import type { OutageReport } from './outages/report.ts';
-import { storesData } from './stored-data.ts';
+import { mustKeepDataOnDisk } from './stored-data.ts';
 
 /** The result of the recovery check. */
 export interface Recovery {
@@ -103,7 +103,11 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   const kind = getNodeKind(test.plan);
   meter.enter('final', context);
   const targets = kind === 'protocol' ? new Map() : await readAppliedTargets(context);
-  const restartsAll = !earlyStop.signal.aborted && (await shouldRestart(context));
+  const restartsAll =
+    !earlyStop.signal.aborted &&
+    test.plan.fullRestart === true &&
+    context.cluster.restartObstacle === undefined &&
+    (await mustKeepDataOnDisk(context));
   let state: RecoveryState = { notRecovered: main.notRecovered, resumed: main.resumed };
   for (const step of listSteps(kind, restartsAll)) {
     if (state.notRecovered !== null || earlyStop.violated()) break;
@@ -191,14 +195,6 @@ export async function readBack(
   const { reads } = await read(context, notRecovered === null);
   const finalReads = finishPhase(describeUnread(reads));
   return { phases: { healing: finishPhase(notRecovered), resume: unfinished, finalReads } };
-}
-
-/** Nodes that keep their data in memory are expected to lose it if all of them stop. */
-export async function shouldRestart({
-  test,
-  cluster,
-}: Pick<RunContext, 'test' | 'cluster'>): Promise<boolean> {
-  return test.plan.fullRestart === true && (await storesData(cluster));
 }
 
 /**

@@ -10,7 +10,7 @@ import type { WorkSource } from '../clients/workers.ts';
 import { QuorumProgress } from '../faults/quorum-progress.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { RunContext } from '../run-context.ts';
-import { storesData } from './stored-data.ts';
+import { mustKeepDataOnDisk } from './stored-data.ts';
 import { steersElections } from '../../core/faults/nemesis.ts';
 
 /** Creates the access to the run that ambushes on elections need, if the plan has any. */
@@ -55,7 +55,7 @@ export function createRunControl(
     mayRestartMajority: async () =>
       system.traits?.fullRestart !== false &&
       cluster.restartObstacle === undefined &&
-      (await storesData(cluster)),
+      (await mustKeepDataOnDisk({ test, cluster })),
     waitForProgress: (cut, over) => progress.wait(cut, over),
   };
 }

@@ -13,6 +13,19 @@ export async function storesData(cluster: Cluster): Promise<boolean> {
   return false;
 }
 
+/**
+ * Whether the nodes must find their data again after a restart. A user's program must unless it declares
+ * otherwise, because a store that has stopped saving has no files either. The files of a bundled system
+ * show what its settings promise.
+ */
+export async function mustKeepDataOnDisk({
+  test: { system },
+  cluster,
+}: Pick<RunContext, 'test' | 'cluster'>): Promise<boolean> {
+  if (system.launch.isUserProgram === true) return system.traits?.isInMemory !== true;
+  return storesData(cluster);
+}
+
 /** A system claims to survive the restart of a node if it saves its data, and elects or was restarted. */
 export async function mustKeepData(context: RunContext): Promise<boolean> {
   return mayStopNodes(context) && (await findExemptionFromRestarts(context)) === undefined;
@@ -46,6 +59,6 @@ export async function findExemptionFromRestarts(
       reason: 'nothing shows that a node can restart',
       remedy: 'declare `leader`, or add kill to --nemesis',
     };
-  if (await storesData(cluster)) return undefined;
+  if (await mustKeepDataOnDisk(context)) return undefined;
   return { reason: 'the nodes wrote no data', remedy: 'keep the data in `dataDir`' };
 }

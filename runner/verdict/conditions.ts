@@ -153,7 +153,7 @@ export const runConditions: readonly RunCondition[] = [
       findDeviations({ plan, history }, cutShort === null ? Infinity : mainEndNs),
   ),
   allowChance(requireRecord('faults-had-effect', ['fault'])),
-  allowChance(requireRecord('everything-was-tried', ['declaration', 'size'])),
+  allowChance(requireRecord('everything-was-tried', ['declaration', 'size', 'situation'])),
   requireEvidence('power-loss-reached-data', ({ execution }) => findSparedData(execution)),
   requireEvidence('written-keys-were-read', ({ plan, execution }) =>
     unlessViolation(plan, execution.phases.finalReads),

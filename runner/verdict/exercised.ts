@@ -15,8 +15,9 @@ import {
   type Obligation,
   type RecordEntry,
   applyEvidence,
-  createUntried,
   describeOpen,
+  oblige,
+  parseUntried,
 } from '../../core/verdict/obligations.ts';
 import { listDeclarationEvidence, listOperationEvidence, listSizeEvidence } from './evidence.ts';
 import { listFaultEvidence } from './ineffective-faults.ts';
@@ -72,7 +73,11 @@ export function summarizeExercised(
   const obligations = applyEvidence(options.asked, [
     ...listFaultEvidence({ plan, assessment, windows, execution, nemeses, asked: options.asked }),
     ...untried,
-    ...ofWorkload.map((name) => createUntried(name)),
+    ...ofWorkload.map((each) =>
+      typeof each === 'string'
+        ? parseUntried(each)
+        : { ...oblige('situation', each.name, each.reason), isRequired: each.isRequired },
+    ),
     ...unsupported,
     ...listOperationEvidence(options.stats, execution),
     ...listSizeEvidence(plan, execution, workload),

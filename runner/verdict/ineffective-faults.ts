@@ -114,7 +114,10 @@ function listOwedFaults(facts: FaultFacts): FaultEffect[] {
   const { faults } = assessment;
   const { areLinksIdle = false, standbyRoles = [] } = execution;
   const hasEffect = faults.some(({ effective }) => effective > 0);
-  const isChosen = asked.some(({ kind }) => kind === 'fault');
+  // The faults of `mustSurvive` are asked for beside the default ones, which remain owed.
+  const isChosen = faults.every(({ fault }) =>
+    asked.some(({ kind, name }) => kind === 'fault' && `${name}:`.startsWith(`${fault}:`)),
+  );
   if (hasEffect && (isChosen || worldTraits[plan.world].hasVirtualTime)) return [];
   const scheduled = faults.filter(
     (effect) => wasScheduled(plan, effect) && !isOptionalKind(plan, effect.fault),

@@ -1,7 +1,7 @@
 import type { DisruptionBudget } from '../../core/cluster/cluster.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { listFailoverRoles, listFaultableRoles } from '../../core/system/roles.ts';
-import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
+import { type RecordEntry, createUntried, oblige } from '../../core/verdict/obligations.ts';
 import type { FaultEffect, Plan } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { describeMissingBudget } from './disruption-budgets.ts';
@@ -64,8 +64,13 @@ function describeMissedRoles({ plan, assessment }: UntriedFacts): RecordEntry[] 
   return (plan.roles ?? [])
     .filter(({ nodes }) => !nodes.some((node) => hit.includes(node)))
     .map(({ name, hasFaults }) => {
-      const why = hasFaults ? 'no effective fault targeted it' : 'it has `faults: false`';
-      return createUntried(`faults on the role ${name}`, why);
+      const entry = `faults on the role ${name}`;
+      if (!hasFaults) return createUntried(entry, 'it has `faults: false`');
+      const why = 'no effective fault targeted it';
+      // The default faults have one for each role. Faults that the user chose need not.
+      return plan.faults.some(({ role, isSerial }) => role === name && isSerial === true)
+        ? oblige('situation', entry, `${why}; use a longer --time`)
+        : createUntried(entry, why);
     });
 }
 
@@ -73,14 +78,19 @@ function describeMissedRestart({ plan, mayHaveRestarted, recovery }: UntriedFact
   // Replicas have no data to recover, so their kills have tested what a final restart would.
   const isStateless = listFaultableRoles(plan).every(({ kind }) => kind === 'replicas');
   if (recovery?.valid === 'valid' && recovery.details?.restarted === false && !isStateless) {
-    const why = worldTraits[plan.world].hasPods
-      ? "some pods have no persistent volume, and are not declared as `kind: 'replicas'`"
-      : 'they wrote nothing to their data directories';
+    const name = 'final restart of all nodes';
+    // Otherwise it is a bundled system, whose settings say that it keeps its data in memory.
     return [
-      createUntried(
-        'final restart of all nodes',
-        `${why}; --nemesis restart:rolling restarts them one by one`,
-      ),
+      worldTraits[plan.world].hasPods
+        ? oblige(
+            'situation',
+            name,
+            "it would erase the volumes of some pods; make them persistent, or declare `kind: 'replicas'` or `fullRestart: false`",
+          )
+        : createUntried(
+            name,
+            'they wrote nothing to their data directories; --nemesis restart:rolling restarts them one by one',
+          ),
     ];
   }
   return mayHaveRestarted ? [] : [createUntried('restart', 'no node was restarted')];

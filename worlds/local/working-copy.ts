@@ -56,7 +56,7 @@ export function listWrittenFiles(copy: string, sinceMs: number): readonly string
     );
 }
 
-function holdsDependencies(path: string, name: string): boolean {
+export function holdsDependencies(path: string, name: string): boolean {
   return linkedDirectories.test(name) || existsSync(join(path, 'pyvenv.cfg'));
 }
 

@@ -1,3 +1,4 @@
+// oxlint-disable-next-line eslint-js/no-restricted-syntax -- These are the files of a node, and not of the harness.
 import fs from 'node:fs';
 import { join, posix } from 'node:path';
 import type { NodeFiles } from '../env.ts';

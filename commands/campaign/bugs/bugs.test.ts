@@ -216,6 +216,14 @@ describe('a known bug', () => {
     expect((await summarize([run, passed])).valid).toBe('valid');
   });
 
+  it('is no pass if it shows in every run', async () => {
+    remember(stale, { ...crash, campaigns: [] });
+    const run = { ...failed(crash), ...inFull };
+    const summary = await summarize([run, run]);
+    expect(summary.valid).toBe('unknown');
+    expect(summary.reason).toContain('a known bug showed in every run');
+  });
+
   it('does not hide a more precise one', async () => {
     remember(vague);
     expect(listBugs(await summarize([failed(stale), passed]))).toEqual([

@@ -80,10 +80,15 @@ function assertSameCampaign(parts: readonly CampaignShard[]): void {
   );
   if (first === undefined || mismatch === undefined) return;
   const describe = ({ path, plan }: CampaignShard): string =>
-    `\`${plan.command}\` of dtest ${plan.dtest} in ${path}`;
+    `\`${plan.command}\` of dtest ${plan.dtest}${describeProgram(plan)} in ${path}`;
   throw new UsageError(
     `expected shards of one campaign, got ${describe(first)} and ${describe(mismatch)}; specify only the directories of one campaign`,
   );
+}
+
+function describeProgram({ combinations }: CampaignShard['plan']): string {
+  const fingerprints = [...new Set(combinations.flatMap(({ fingerprint }) => fingerprint ?? []))];
+  return fingerprints.length === 0 ? '' : ` on the program ${fingerprints.join(', ')}`;
 }
 
 /**

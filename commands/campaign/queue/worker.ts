@@ -9,7 +9,7 @@ import type { ProgressOptions } from '../../../plan/options/progress-options.ts'
 import { queueOrigin } from '../../shared/saved-data/trust.ts';
 import { NeedsLinux } from '../../../plan/worlds/needs-linux.ts';
 import type { Planner } from '../combinations.ts';
-import { type CampaignTrust, createSavedPlanner } from '../saved-planners.ts';
+import { type CampaignTrust, assertSameProgram, createSavedPlanner } from '../saved-planners.ts';
 import {
   type BatchResponse,
   type Batch,
@@ -124,6 +124,8 @@ async function executeBatch(
     const planners = new Map<number, Planner>();
     for (const [at, each] of Object.entries(combinations))
       planners.set(Number(at), await createSavedPlanner(each, trust));
+    for (const planner of planners.values())
+      assertSameProgram(planner, 'give the worker the same files');
     const plans = runs.flatMap(
       ({ combination, seed }) => planners.get(combination)?.planFor(seed) ?? [],
     );

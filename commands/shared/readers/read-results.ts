@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Exercised, Results } from '../../../core/run/run.ts';
 import type { Cause } from '../../../core/verdict/cause.ts';
 import type { RunFinding } from '../../../core/verdict/finding.ts';
-import { createUntried } from '../../../core/verdict/obligations.ts';
+import { parseUntried } from '../../../core/verdict/obligations.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { classifyReason, getFailureSignature, isCustom } from '../../../diagnosis/failure-kind.ts';
 import { readStored, upgradeFaultCounts, upgradeValues } from '../../../results/format.ts';
@@ -96,7 +96,7 @@ function moveFactsToDetails(verdict: Verdict): Verdict {
 }
 
 function upgradeExercised(saved: Omit<Exercised, 'obligations'>): Exercised {
-  return { obligations: saved.notTried.map((phrase) => createUntried(phrase)), ...saved };
+  return { obligations: saved.notTried.map(parseUntried), ...saved };
 }
 
 /** Today's signatures, by those that were saved. */

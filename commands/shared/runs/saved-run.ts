@@ -55,6 +55,7 @@ import { saveCause } from './saved-causes.ts';
 import { assertStartsWithoutCrash } from '../evaluate/simulate.ts';
 import { planProgram } from '../../../plan/program.ts';
 import type { SavedTest } from '../readers/read-test.ts';
+import { computeFingerprint } from '../../../plan/fingerprint.ts';
 
 export interface RunRequest extends TestRequest {
   readonly store: string;
@@ -269,9 +270,11 @@ function recordTest(saved: SavedTest, { operations }: Plan): TestRecord {
 /** Returns the facts that are known before a run starts. */
 function describeStart(plan: Plan, parts: Parts): Record<string, Json> {
   const { warnings = [] } = parts.system;
+  const fingerprint = computeFingerprint(parts.system, plan);
   return {
     ...describeMachine(),
     ...describeCommit(),
+    ...(fingerprint !== undefined && { fingerprint }),
     ...bugFacts(plan, parts),
     ...(warnings.length === 0 ? {} : { warnings: [...warnings] }),
   };

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { planBundled } from '../../commands/testing/plans.ts';
+import { checkExcerpts } from './analyze.ts';
+
+async function judgeLog(log: string, expectedExits: string[] = []) {
+  const plan = { ...planBundled({ nemesis: 'none' }), expectedExits };
+  const options = { plan, system: {}, windows: [], crashes: [] } as never;
+  const { verdicts } = await checkExcerpts(new Map([['n1', `started\n${log}\nserving`]]), options);
+  return verdicts.flatMap(({ findings = [] }) => findings.map(({ status }) => status));
+}
+
+const typeError = "TypeError: Cannot read properties of undefined (reading 'id')";
+const traceback = 'Traceback (most recent call last):\n  File "a.py", line 9, in save\n    put()\n';
+
+it.each([
+  `${typeError}\n    at save (/app/server.js:9:3)`,
+  `10:00:01 request failed: ${typeError}`,
+  JSON.stringify({ level: 50, err: { stack: `${typeError}\n    at save` } }),
+  `ERROR:root:cannot save\n${traceback}KeyError: 'wal'`,
+  'WARN [worker-1] cannot save\njava.lang.NullPointerException: log\n\tat Log.save(Log.java:9)',
+  'handler failed: called `Option::unwrap()` on a `None` value',
+  'recovered: runtime error: index out of range [7] with length 7',
+])('a caught programming error is a doubt: %s', async (log) => {
+  expect(await judgeLog(log)).toEqual(['doubt']);
+});
+
+it.each([
+  'cannot reach n2: TypeError: fetch failed',
+  'Error: connect ECONNREFUSED 127.0.0.1:80',
+  'java.net.SocketException: Connection reset',
+  `${traceback}KeyError: 'wal'\n\nDuring handling of the above exception, another exception occurred:\n\n${traceback}OSError: [Errno 32] Broken pipe`,
+])('an error of the environment is none: %s', async (log) => {
+  expect(await judgeLog(log)).toEqual([]);
+});
+
+it('`expectedExits` accepts one', async () => {
+  expect(await judgeLog(typeError, ['Cannot read properties'])).toEqual([]);
+});
