@@ -26,8 +26,8 @@ export interface ClientTarget<Connection> extends OpenTarget {
 
 /**
  * A client with one function per operation. If a function returns, the operation succeeded. If it
- * throws `DefiniteFailure`, the operation did not take effect and never will. Any other error, or a
- * timeout, makes a write indeterminate, which the checkers allow for.
+ * throws `DefiniteFailure`, or a bundled update returns `false`, the operation did not take effect and
+ * never will. Any other error, or a timeout, makes a write indeterminate, which the checkers allow for.
  */
 export interface Operations<Connection = undefined> {
   /** Opens a connection, which every operation receives as `node.connection`. */

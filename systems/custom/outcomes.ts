@@ -31,6 +31,22 @@ const conditional = new Set([
   'transfer',
 ]);
 
+/**
+ * Updates whose result is never a Boolean. A read may find `false`, and a custom operation may have
+ * that result, so neither is listed.
+ */
+const withOtherResult = new Set([
+  'increment',
+  'generate',
+  'change',
+  'delete-watched',
+  'put',
+  'broadcast',
+  'open-accounts',
+  'txn',
+  'txn-with-deletes',
+]);
+
 /** Whether this kind of operation returns a value. */
 export function hasResult({ op }: Op): boolean {
   return !withoutResult.has(op);
@@ -44,6 +60,18 @@ export function isConditional({ op }: Op): boolean {
 /** Whether the result is the `false` with which a conditional operation is rejected. */
 export function isRejection(op: Op, result: unknown): boolean {
   return result === false && isConditional(op);
+}
+
+/** Whether a function has refused its operation, with a `false` that cannot be the result. */
+export function isRefusal(op: Op, result: unknown): boolean {
+  return result === false && (isConditional(op) || !hasResult(op) || withOtherResult.has(op.op));
+}
+
+/** Creates the outcome of an operation whose function has returned. */
+export function returnedOutcome(op: Op, result: Json | undefined): Outcome {
+  if (isRejection(op, result)) return failOutcome('mismatch', 'its state does not allow it');
+  if (isRefusal(op, result)) return failOutcome('refused', 'its function returned false');
+  return okOutcome(op, result);
 }
 
 /** Creates a successful outcome. An operation without a result keeps its input value. */

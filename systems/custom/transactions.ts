@@ -87,10 +87,14 @@ function bindSteps(
   first: Key | undefined,
 ): Steps {
   const nameOf = (key: Key): string => keyName(key, first);
+  const update = async (name: 'write' | 'append', key: Key, value: Json): Promise<void> => {
+    const result = await operations[name]?.({ key: nameOf(key), value }, node);
+    if (result === false) throw new Error(`the function ${name} returned false`);
+  };
   return {
     read: async (key) => ((await operations.read?.({ key: nameOf(key) }, node)) ?? null) as Json,
-    write: (key, value) => operations.write?.({ key: nameOf(key), value }, node),
-    append: (key, value) => operations.append?.({ key: nameOf(key), value }, node),
+    write: (key, value) => update('write', key, value),
+    append: (key, value) => update('append', key, value),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Op } from '../../core/history/event.ts';
 import { encodeValue, decodeStoredValue } from '../json-bytes.ts';
-import { failOutcome, isRejection, okOutcome } from '../custom/outcomes.ts';
+import { returnedOutcome } from '../custom/outcomes.ts';
 import type { RespOperation } from './operations.ts';
 
 /** Sends any operation unchanged to a protocol that has `invoke`. Its result means what a custom client's does. */
@@ -11,10 +11,7 @@ export function toInvocation(operation: Op): RespOperation {
     isRead: op === 'read',
     interpret(reply) {
       if (reply.kind !== 'bulk' || reply.value === null) return undefined;
-      const result = decodeStoredValue(reply.value);
-      return isRejection(operation, result)
-        ? failOutcome('mismatch', 'its state does not allow it')
-        : okOutcome(operation, result);
+      return returnedOutcome(operation, decodeStoredValue(reply.value));
     },
   };
 }

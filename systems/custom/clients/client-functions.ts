@@ -2,7 +2,7 @@
 import type { Op } from '../../../core/history/event.ts';
 import type { Json } from '../../../core/json.ts';
 import type { ClientTarget, OpenTarget, Operations } from '../operations.ts';
-import { hasResult, isRejection } from '../outcomes.ts';
+import { hasResult, isRefusal } from '../outcomes.ts';
 import { createTransactionFunction } from '../transactions.ts';
 import { decodeArguments, encodeResult } from './bigint-values.ts';
 import { toClientCall, toClientName } from './client-call.ts';
@@ -12,7 +12,7 @@ export interface ClientFunctions {
   open(target: OpenTarget): unknown;
   close(connection: unknown): unknown;
   /**
-   * Resolves with the operation's result, or with `false` if the object's state did not allow it.
+   * Resolves with the operation's result, or with `false` if the function has refused it.
    * Calls `onKeyRead` if the function reads the key among its arguments.
    */
   perform(op: Op, target: ClientTarget<unknown>, onKeyRead?: () => void): Promise<Json | undefined>;
@@ -39,7 +39,7 @@ export function bindFunctions(operations: Operations<unknown>): ClientFunctions 
       const args = { ...(decodeArguments(operations, variables) as object), key: variables.key };
       const given = onKeyRead === undefined ? args : watchKey(args, onKeyRead);
       const result = await work.call(operations, given, target);
-      if (isRejection(op, result)) return false;
+      if (isRefusal(op, result)) return false;
       return hasResult(op) ? encodeResult(operations, result) : undefined;
     },
   };

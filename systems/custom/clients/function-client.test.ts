@@ -37,6 +37,15 @@ describe('a user-defined operation', () => {
     ['returns', write, () => 'whatever', { phase: 'ok', value: 7 }],
     ['returns a value', read, () => Promise.resolve(5), { phase: 'ok', value: 5 }],
     ['returns nothing', read, () => undefined, { phase: 'ok', value: null }],
+    ['says false', write, () => false, { phase: 'fail', reason: 'refused' }],
+    ['says false', { ...read, op: 'increment' }, () => false, { phase: 'fail', reason: 'refused' }],
+    ['finds false', read, () => false, { phase: 'ok', value: false }],
+    [
+      'has the result false',
+      { ...write, op: 'deposit' },
+      () => false,
+      { phase: 'ok', value: false },
+    ],
     ['says false', cas, () => false, { phase: 'fail', reason: 'mismatch' }],
     [
       'throws DefiniteFailure',
@@ -170,4 +179,19 @@ describe('an uncaught error', () => {
     await thrown.promise;
     expect(await client.invoke(read)).toMatchObject({ value: 2 });
   });
+});
+
+it('does not commit a transaction whose write returns false', async () => {
+  let isCommitted = false;
+  await using client = clientOf({
+    read: () => 5,
+    write: () => false,
+    async transaction(steps) {
+      await steps();
+      isCommitted = true;
+    },
+  });
+  const outcome = await client.invoke({ op: 'transfer', value: { from: 0, to: 1, amount: 2 } });
+  expect(outcome).toMatchObject({ phase: 'fail', reason: 'refused' });
+  expect(isCommitted).toBe(false);
 });

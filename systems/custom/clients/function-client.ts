@@ -11,11 +11,10 @@ import { KeyUse } from './key-use.ts';
 import { isDefiniteFailure } from '../../../core/history/definite-failure.ts';
 import { type OpenTarget, type Operations, isDataLoss } from '../operations.ts';
 import {
-  okOutcome,
   indeterminateOutcome,
   failOutcome,
   rejectedOutcome,
-  isRejection,
+  returnedOutcome,
   formatError,
 } from '../outcomes.ts';
 import { createExchangeRecorder } from '../raw-exchange.ts';
@@ -89,13 +88,12 @@ export function createFunctionClient(
 }
 
 function interpretResult(op: Op, result: Json | undefined): Outcome {
-  if (isRejection(op, result)) return failOutcome('mismatch', 'its state does not allow it');
   const isIdentifier = op.op === 'generate' || op.op === 'acquire';
   if (isIdentifier && Number.isInteger(result) && !Number.isSafeInteger(result)) {
     const error = `the client returned the number ${Number(result)}, which is beyond 2^53 and may have been rounded; return a bigint or a string`;
     return indeterminateOutcome(op, 'unclear', error);
   }
-  return okOutcome(op, result);
+  return returnedOutcome(op, result);
 }
 
 function createOpenTarget(
