@@ -99,7 +99,9 @@ function reference(events: readonly OpEvent[], wanted: readonly Guarantee[] = gu
         if (before.complete?.phase !== 'ok') continue;
         if (before.invoke.process !== after.invoke.process) continue;
         const kind = `${before.invoke.op} ${after.invoke.op}` as keyof typeof kindOf;
-        if (!wanted.includes(kindOf[kind])) continue;
+        const isOwnOrder = kind === 'write write' && after.invoke.process === process;
+        const isForItself = isOwnOrder && wanted.includes('read-your-writes');
+        if (!isForItself && !wanted.includes(kindOf[kind])) continue;
         if (valueOf(before) !== valueOf(after)) pairs.add(`${valueOf(before)} ${valueOf(after)}`);
       }
     }
@@ -131,7 +133,7 @@ it.each<[string, string, Partial<Record<Guarantee, Validity>>]>([
   [
     'two writes of one process in the wrong order',
     write(0, 1) + write(0, 2) + read(0, 1),
-    { 'read-your-writes': 'unknown', 'monotonic-writes': 'unknown' },
+    { 'read-your-writes': 'invalid' },
   ],
   [
     'two writes that another process saw in the wrong order',
@@ -144,6 +146,14 @@ it.each<[string, string, Partial<Record<Guarantee, Validity>>]>([
   const found = Object.fromEntries(parts.map(({ checker, valid }) => [checker, valid]));
   const fine = Object.fromEntries(guarantees.map((each) => [each, 'valid']));
   expect(found).toEqual({ ...fine, ...blamed });
+});
+
+it('orders the writes of a process for itself alone under read your writes', () => {
+  const checker = sessions({ guarantees: ['read-your-writes', 'monotonic-reads'] });
+  const check = (text: string) => (checker.check(historyOf(brief(text))) as Verdict).valid;
+  const writes = write(0, 1) + write(0, 2);
+  expect(check(writes + read(0, 1))).toBe('invalid');
+  expect(check(writes + read(1, 2) + read(1, 1))).toBe('valid');
 });
 
 it('does not accept monotonic writes alone if a process saw two writes in the wrong order', () => {

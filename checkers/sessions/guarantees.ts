@@ -69,7 +69,10 @@ export function buildEdges(
     const { session, seen } = step;
     if (operation.invoke.op === 'write') {
       edges.push({ kind: 'initial', from: valueKey(init), to: seen.name, process: null });
+      // Monotonic writes order a process's writes for all, and read your writes for itself.
       if (wants('monotonic-writes')) pushAll(edges, afterLast(session.lastWrite, step, null));
+      else if (wants('read-your-writes'))
+        pushAll(edges, afterLast(session.lastWrite, step, session.process));
       if (wants('writes-follow-reads')) pushAll(edges, afterAll(session.read, step, null));
       // An indeterminate write may take effect at any later time, so nothing must come after it.
       if (outcomeOf(operation) !== 'ok') continue;
