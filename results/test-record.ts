@@ -40,5 +40,7 @@ export function isTestRecord(value: unknown): boolean {
   return isObject(value) && value.format === format;
 }
 
-/** Matches the beginning of a history with a record, whose first line may be long. */
-export const testRecordPattern = new RegExp(`^\\s*\\{\\s*"format"\\s*:\\s*"${format}"`);
+/** Whether a text has the name of the record's format. If not, it need not be parsed. */
+export function mentionsTestRecord(text: string): boolean {
+  return text.includes(`"${format}"`);
+}

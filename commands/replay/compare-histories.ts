@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { splitLines } from '../../histories/formats/lines.ts';
+import { beginsWithTestRecord } from '../../histories/formats/test-record.ts';
 import { textChunks } from '../../results/lines.ts';
 import { historyFile } from '../../results/run-directory.ts';
-import { testRecordPattern } from '../../results/test-record.ts';
 
 export interface HistoryComparison {
   readonly isSame: boolean;
@@ -40,7 +40,7 @@ function withoutReason(line: string): string {
 function* readHistoryLines(directory: string): ReturnType<typeof splitLines> {
   const path = join(directory, historyFile);
   for (const line of splitLines(textChunks(path), path))
-    if (line.number > 1 || !testRecordPattern.test(line.text)) yield line;
+    if (line.number > 1 || !beginsWithTestRecord(line.text)) yield line;
 }
 
 function describeDifference(line: number): HistoryComparison {

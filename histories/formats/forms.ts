@@ -1,4 +1,6 @@
+import { type JsonObject, isObject } from '../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
+import { parseJson } from '../json.ts';
 import { findEndOfFlatMap } from './edn/flat-map.ts';
 import { maxLineLength, createLineTooLongError } from './lines.ts';
 
@@ -58,6 +60,19 @@ export function* splitForms(chunks: Iterable<string>, options: FormOptions): Gen
     throw new BadInput(scan, String.fromCharCode(missing), 'the end of the file');
   }
   if (scan.isOpen) throw new BadInput({ ...scan, line: scan.startLine }, 'a map', scan.before);
+}
+
+/** Parses the first object of a JSON text. Returns null if the text has no complete object. */
+export function parseFirstObject(text: string): JsonObject | null {
+  try {
+    for (const form of splitForms([text], { file: '', language: 'json' })) {
+      const value = parseJson(form.text);
+      return isObject(value) ? value : null;
+    }
+  } catch {
+    // The format's reader reports the syntax error.
+  }
+  return null;
 }
 
 interface Scan extends FormOptions {

@@ -1,7 +1,7 @@
 import { type JsonObject, isObject } from '../../core/json.ts';
-import { testRecordPattern } from '../../results/test-record.ts';
 import { looksLikeTable } from './csv.ts';
-import { splitForms } from './forms.ts';
+import { parseFirstObject } from './forms.ts';
+import { beginsWithTestRecord } from './test-record.ts';
 import { parseJson } from '../json.ts';
 
 /** A detected format, or the reason why detection failed. */
@@ -16,6 +16,7 @@ export function guessFormat(fileName: string, beginning: string): Guess {
   const text = beginning.trimStart();
   if (text === '') return fileName.endsWith('.edn') ? known('jepsen-edn') : known('dtest-jsonl');
   if (/^<(?:!doctype )?html/i.test(text)) return { kind: 'unknown', reason: webPageReason };
+  if (beginsWithTestRecord(text)) return known('dtest-jsonl');
   const found = signatures.find(([, pattern]) => pattern.test(text));
   if (found !== undefined) return known(found[0]);
   const firstLine = text.split('\n', 1)[0] ?? '';
@@ -36,7 +37,6 @@ const webPageReason =
   "expected a history, got a web page; Porcupine's visualization has only descriptions of the operations, so save the operations themselves as JSON";
 
 const signatures: readonly (readonly [string, RegExp])[] = [
-  ['dtest-jsonl', testRecordPattern],
   ['jepsen-text', /^:?[^\s:]+[\t ]+:(?:invoke|ok|fail|info)[\t ]/],
   ['jepsen-edn', /^(?:[[(]|;[^\n]*\n|\s)*(?:#[\w.]+\s*)?\{\s*:/],
   ['session-txt', /^[rw] \S+ \S+\s*(?:\n|$)/],
@@ -69,17 +69,4 @@ function isUpper(event: JsonObject | null): boolean {
   const { type, f, time = Infinity } = event ?? {};
   const isUppercase = [type, f].every((word) => typeof word === 'string' && /^[A-Z]+$/.test(word));
   return isUppercase && typeof time === 'number' && time > 1e12;
-}
-
-/** Returns null if the text has no complete object. */
-function parseFirstObject(text: string): JsonObject | null {
-  try {
-    for (const form of splitForms([text], { file: '', language: 'json' })) {
-      const value = parseJson(form.text);
-      return isObject(value) ? value : null;
-    }
-  } catch {
-    // The format's reader reports the syntax error.
-  }
-  return null;
 }

@@ -1,9 +1,14 @@
 import { NotText } from '../../core/host/text-file.ts';
 import { type JsonObject, isObject } from '../../core/json.ts';
 import { textChunks } from '../../results/lines.ts';
-import { type TestRecord, historySchema, testRecordPattern } from '../../results/test-record.ts';
+import {
+  type TestRecord,
+  historySchema,
+  isTestRecord,
+  mentionsTestRecord,
+} from '../../results/test-record.ts';
 import { BadInput, type SourceLocation } from '../bad-input.ts';
-import { splitForms } from './forms.ts';
+import { parseFirstObject, splitForms } from './forms.ts';
 import { parseJson } from '../json.ts';
 import { upgradePlan } from '../../results/format.ts';
 
@@ -19,22 +24,29 @@ export function parseTestRecord(fields: JsonObject, where: SourceLocation): Test
   return { ...fields, plan: upgradePlan(plan) } as unknown as TestRecord;
 }
 
+/** Whether the beginning of a file is that of a record, which may be longer than this text. */
+export function beginsWithTestRecord(beginning: string): boolean {
+  if (!mentionsTestRecord(beginning) || !/^[\s[]*\{\s*"/.test(beginning)) return false;
+  const first = parseFirstObject(beginning);
+  return first === null ? /"format"\s*:/.test(beginning) : isTestRecord(first);
+}
+
 /** Reads the record with which a history file begins. Returns null if it has none. */
 export function readTestRecord(file: {
   readonly name: string;
   readonly path: string;
 }): TestRecord | null {
-  if (!beginsWithRecord(file.path)) return null;
+  if (!hasRecord(file.path)) return null;
   const where = { file: file.name, line: 1 };
   const [first] = splitForms(textChunks(file.path), { file: file.name, language: 'json' });
   const fields = parseJson(first?.text ?? '', where);
   return parseTestRecord(isObject(fields) ? fields : {}, where);
 }
 
-function beginsWithRecord(path: string): boolean {
+function hasRecord(path: string): boolean {
   try {
     const [beginning = ''] = textChunks(path);
-    return testRecordPattern.test(beginning);
+    return beginsWithTestRecord(beginning);
   } catch (error) {
     // The reader of the history says what such a file is.
     if (error instanceof NotText) return false;
