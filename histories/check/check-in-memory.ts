@@ -46,9 +46,9 @@ export async function checkInMemory(
     createReadWatch(history, request),
     (event) => {
       collected.push(event);
+      witness.take(event);
       if (!isFaultEvent(event)) {
         if (clients.size < 2 && event.process !== initProcess) clients.add(event.process);
-        witness.take(event);
         traits?.take(event);
       }
       return true;

@@ -1,5 +1,5 @@
 import type { Checker } from '../../core/verdict/checker.ts';
-import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { type VisitResult, takeFirst, visitEvents } from './event-visit.ts';
@@ -38,7 +38,7 @@ export async function checkStream(
   if (stream === undefined) throw new Error(`expected ${chosen.checker.name} to stream`);
   const found: Verdict[] = [];
   const visit = await visitEvents(history.events(diagnostics), watch, (event) => {
-    if (!isFaultEvent(event)) witness.take(event);
+    witness.take(event);
     const end = safely(chosen.checker, () => stream.next(event));
     if (end !== null) found.push(end);
     return end === null;

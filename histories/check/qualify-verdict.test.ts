@@ -166,3 +166,37 @@ describe.each(['sequential', 'sessions'])('%s needs the client', (checker) => {
     expect([valid, summary]).toEqual(['unknown', expect.stringContaining('have no client')]);
   });
 });
+
+describe.each([false, true])('a history with a fault, with stream: %s', (stream) => {
+  /** The fault covers one write with the given outcome. */
+  async function checkFault(fault: string, targets: readonly string[], outcome: string) {
+    const createOp = (process: number, op: string, phase: string, value: number) =>
+      ['invoke', phase].map((each) => ({ process, node: 'n1', op, phase: each, value }));
+    const createFault = (...phases: string[]) =>
+      phases.map((phase) => ({ process: 'nemesis', fault, faultId: 0, phase, value: { targets } }));
+    const events = [
+      ...createOp(0, 'write', 'ok', 1),
+      ...createFault('begin', 'active'),
+      ...createOp(1, 'write', outcome, 2),
+      ...createFault('heal', 'end'),
+      ...createOp(2, 'write', 'ok', 3),
+      ...createOp(2, 'read', 'ok', 3),
+    ];
+    const lines = events.map((event, index) => JSON.stringify({ index, timeNs: index, ...event }));
+    return (await checkText('faults.jsonl', lines.join('\n'), { stream })).verdict;
+  }
+
+  it('is unknown if nothing succeeded during it', async () => {
+    const { valid, summary } = await checkFault('partition', [], 'info');
+    expect(valid).toBe('unknown');
+    expect(summary).toContain('no operation succeeded during a fault (partition; attempts: 1)');
+  });
+
+  it.each([
+    ['an operation succeeded during it', 'partition', [], 'ok'],
+    ['it killed processes', 'kill', [], 'fail'],
+    ['clients asked only its target', 'power', ['n1'], 'fail'],
+  ])('is valid if %s', async (_name, fault, targets, outcome) => {
+    expect((await checkFault(fault, targets, outcome)).valid).toBe('valid');
+  });
+});

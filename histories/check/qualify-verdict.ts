@@ -51,8 +51,14 @@ export function qualifyVerdict(verdict: Verdict, context: VerdictContext): Verdi
   if (verdict.valid !== 'valid' || chosen.names.every((name) => needNoResponses.has(name))) {
     return verdict;
   }
-  const summary = witness.nothingProved() ?? describeMissingWrite(context);
+  const summary =
+    witness.nothingProved() ?? describeMissingWrite(context) ?? describeOutage(context);
   return summary === null ? verdict : { ...verdict, valid: 'unknown', summary };
+}
+
+/** A run of dtest has judged its own faults, and knew the cluster and its guarantees. */
+function describeOutage({ selection, witness }: VerdictContext): string | null {
+  return selection.savedRun === undefined ? witness.describeOutage() : null;
 }
 
 function describeMissingOrder(

@@ -1,4 +1,4 @@
-import type { Key, OpEvent } from '../../core/history/event.ts';
+import { type Key, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { sameValue, valueKey } from '../../checkers/models/value.ts';
 import {
@@ -9,6 +9,7 @@ import {
   listReads,
   listWrites,
 } from './accesses.ts';
+import { type FaultService, trackFaultService } from './fault-service.ts';
 import { initProcess } from './first-values.ts';
 import { trackUnreadKeys } from './unread-keys.ts';
 
@@ -18,8 +19,7 @@ export type OperationCounts = Readonly<
 >;
 
 /** Finds out whether a history could have shown a violation at all. */
-export interface Witness {
-  take(event: OpEvent): void;
+export interface Witness extends FaultService {
   countOperations(): OperationCounts;
   /** Why a history that seems valid proves nothing; null if it proves something. */
   nothingProved(): string | null;
@@ -46,13 +46,17 @@ export function createWitness(init: Json = null): Witness {
   const writes = createWriteDetector();
   const observations = createObservationDetector(init);
   const unreadKeys = trackUnreadKeys();
+  const faults = trackFaultService();
   const processes = new Set<number>();
   let hasProcessOrder = false;
   let hasBooleanResults = false;
   const listOps = (haveSucceeded: boolean): readonly string[] =>
     [...counts].filter(([, { ok }]) => ok > 0 === haveSucceeded).map(([op]) => op);
   return {
+    describeOutage: faults.describeOutage,
     take(event) {
+      faults.take(event);
+      if (isFaultEvent(event)) return;
       const { process, phase, op } = event;
       if (process === initProcess) return;
       writes.take(event);
@@ -112,7 +116,9 @@ function describeUntested(ops: ReadonlySet<string>): readonly string[] {
 /** Bounds the memory that a streamed history without any successful write can use. */
 const maxTracked = 100_000;
 
-function createWriteDetector(): Pick<Witness, 'take' | 'hasWrite'> {
+type Detector<Fact extends keyof Witness> = Pick<Witness, Fact> & { take(event: OpEvent): void };
+
+function createWriteDetector(): Detector<'hasWrite'> {
   /** How many writes of each key and value were invoked and did not fail. */
   const possibleWrites = new Map<string, number>();
   const invocations = new Map<number, readonly Access[]>();
@@ -153,7 +159,7 @@ function createWriteDetector(): Pick<Witness, 'take' | 'hasWrite'> {
   };
 }
 
-function createObservationDetector(init: Json): Pick<Witness, 'take' | 'hasSeenWrite'> {
+function createObservationDetector(init: Json): Detector<'hasSeenWrite'> {
   const writtenKeys = new Set<Key | undefined>();
   /** The processes whose open operation began after a write to its key was acknowledged. */
   const lateProcesses = new Set<number>();
