@@ -6,6 +6,8 @@ import type { Plan, Results } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
 import {
   type Obligation,
+  type RecordEntry,
+  createUntried,
   declarationNames,
   listOpen,
   nameSize,
@@ -147,6 +149,19 @@ function listDeclarations({ traits = {}, launch, simulation }: System, plan: Pla
       : []),
     ...logs.map((each) => declare(declarationNames.logs(each), 'no node had one; correct `logs`')),
   ];
+}
+
+/** Lists the declarations of a system that only a run or a campaign tests, for the record of another command. */
+export function listDeclarationsOfRuns({
+  traits = {},
+  simulation,
+}: Pick<System, 'traits' | 'simulation'>): RecordEntry[] {
+  const { term, hash } = simulation === undefined ? (traits.leaderReports ?? {}) : {};
+  return [
+    ...(hash === undefined ? [] : [declarationNames.hashes]),
+    ...(term === 'election' ? [declarationNames.terms] : []),
+    ...(traits.mustSurvive ?? []).map((fault) => `surviving ${fault}`),
+  ].map((name) => createUntried(name, 'dtest run tests that declaration', 'declaration'));
 }
 
 const hashAdvice =

@@ -52,6 +52,7 @@ import {
   row,
   table,
 } from '../../reports/document/elements.ts';
+import { describeOpen } from '../../core/verdict/obligations.ts';
 
 /** Where a benchmark was saved and how it finished. */
 export interface BenchOutcome extends ComparisonStyle {
@@ -112,7 +113,13 @@ export function createBenchDocument(
       createListRow('fault', listFaultLines(measured), weights.evidence),
       createListRow('note', [...new Set(warnings)], weights.context),
       createRow('tested', `${describeSharedParameters(bench.cells)}${where}`, weights.context),
-      createUntriedRow(hasFault ? [] : ['correctness under faults (dtest run tests that)'], 1),
+      createUntriedRow(
+        [
+          ...(hasFault ? [] : ['correctness under faults (dtest run tests that)']),
+          ...describeOpen(bench.obligations ?? []),
+        ],
+        1,
+      ),
     ),
     createLiteralRow('report', problem ?? report),
     detail(command('reproduce', bench.command)),

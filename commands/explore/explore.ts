@@ -46,6 +46,8 @@ import { assertRestorable } from './snapshot/snapshot.ts';
 import { Testbed } from './testbed.ts';
 import { createExplorationDocument } from '../../reports/exploration/document.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
+import { listDeclarationsOfRuns } from '../../plan/obligations.ts';
+import { applyRecord, recordNamedFaults } from './record.ts';
 
 /** The options of `explore`: the flags of `dtest explore` in camel case, and progress callbacks. */
 export interface ExploreOptions extends ExploreFlags, ProgressOptions<string> {}
@@ -150,6 +152,12 @@ export async function exploreScenarios(
     onNote?.(`warning: ${messageOf(error)}`);
   }
 
+  const owedFaults = limits.pins.length > 0 || pinsByScenario !== undefined ? [] : options.faults;
+  const obligations = [
+    ...recordNamedFaults(owedFaults, results),
+    ...listDeclarationsOfRuns(system),
+  ];
+  results = applyRecord(results, obligations);
   const exploration: Exploration = maskData({
     schema: 2,
     valid: mergeValidity(results.map(({ valid }) => valid)),
@@ -160,10 +168,10 @@ export async function exploreScenarios(
     scenarios: results.map((each) =>
       each.valid === 'invalid' ? each : { ...each, warnings: [...each.warnings, ...warnings] },
     ),
+    obligations,
     inputs: recordInputs(options, settings, plan, file),
   });
-  const unwritten = await saveExploration(exploration);
-  for (const line of unwritten) onNote?.(`warning: ${line}`);
+  for (const line of await saveExploration(exploration)) onNote?.(`warning: ${line}`);
   return exploration;
 }
 

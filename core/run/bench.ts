@@ -6,6 +6,7 @@ import type { NodeId } from '../cluster/node-id.ts';
 import type { Settings } from '../options/settings.ts';
 import type { Validity } from '../verdict/verdict.ts';
 import type { RunFinding } from '../verdict/finding.ts';
+import type { RecordEntry } from '../verdict/obligations.ts';
 
 /** A saved benchmark (`bench.json`): its cells, and every round of each. */
 export interface Bench {
@@ -35,6 +36,8 @@ export interface Bench {
    * The results of the search for the highest rate that meets an objective. Empty without `--slo`.
    */
   readonly objectives: readonly ObjectiveFound[];
+  /** What its systems declare, beyond what each round owes. Absent if not recorded. */
+  readonly obligations?: readonly RecordEntry[];
   /** Versions, machine, image digests, mechanisms. */
   readonly facts: Readonly<Record<string, Json>>;
 }

@@ -1,5 +1,6 @@
 import type { StatementAccess } from '../system/statement.ts';
 import type { Validity } from '../verdict/verdict.ts';
+import type { RecordEntry } from '../verdict/obligations.ts';
 
 /** The result of `explore`, which is also saved as `exploration.json`. */
 export interface Exploration {
@@ -14,6 +15,8 @@ export interface Exploration {
   /** The directory with `report.html`, `junit.xml` and the nodes' logs. */
   readonly path: string;
   readonly scenarios: readonly ScenarioResult[];
+  /** What it owed beyond its essential cases, and how often it did that. Absent if not recorded. */
+  readonly obligations?: readonly RecordEntry[];
   /** What `dtest replay` needs besides the pins. Absent if not recorded. */
   readonly inputs?: ExplorationInputs;
 }

@@ -33,6 +33,7 @@ import {
 import { oneLine } from '../markup/one-line.ts';
 import { hasIndex, tabulateIndex } from '../exploration/causes.ts';
 import { type Element, command, gap, list, row, table } from '../document/elements.ts';
+import { describeOpen } from '../../core/verdict/obligations.ts';
 
 /** Returns the line that runs only one case of a scenario: a command, or the options of `explore`. */
 export type PinFormat = (pin: string, scenario: string) => string;
@@ -84,7 +85,13 @@ export function createExplorationDocument(
       createListRow('also', others, weights.context),
       createListRow('warning', warnings, weights.context),
       createRow('tested', describeWork(scenarios), weights.context, 1),
-      createUntriedRow([...new Set(scenarios.flatMap(listUntried))], valid === 'valid' ? 3 : 1),
+      createUntriedRow(
+        [
+          ...new Set(scenarios.flatMap(listUntried)),
+          ...describeOpen(exploration.obligations ?? []),
+        ],
+        valid === 'valid' ? 3 : 1,
+      ),
     ),
     createLiteralRow('report', `${path}/report.html`),
     createNextRow(valid === 'valid' ? afterPass : repeat),

@@ -15,6 +15,8 @@ import { benchFile, writeJson } from '../../../results/run-directory.ts';
 import type { Pinner } from './pinner.ts';
 import type { BenchProgress } from './progress.ts';
 import type { LoadGenerator } from '../load/generator.ts';
+import { applyEvidence } from '../../../core/verdict/obligations.ts';
+import { listDeclarationsOfRuns } from '../../../plan/obligations.ts';
 import type { BenchRequest } from './request.ts';
 
 /** The fixed inputs of a benchmark. */
@@ -79,6 +81,10 @@ export function buildBench(context: BenchContext, state: BenchState): Bench {
     rounds,
     objectives,
     failures,
+    obligations: applyEvidence(
+      [],
+      request.subjects.flatMap(({ system }) => listDeclarationsOfRuns(request.known[system] ?? {})),
+    ),
     facts: { ...facts, clusters },
   });
 }

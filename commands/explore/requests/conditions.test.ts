@@ -12,6 +12,7 @@ const complete: ListFacts = {
   disagreements: [],
   ineffective: [],
   hasComparedRows: true,
+  findings: [],
   unmet: [],
   unfinished: [],
 };
@@ -34,6 +35,11 @@ const cases: readonly [string, Validity, Partial<ListFacts>][] = [
   ],
   ['no-case-failed', 'invalid', { failures: [failure] }],
   ['no-case-failed', 'unknown', { failures: [{ ...failure, doubt: 'It did not recur.' }] }],
+  [
+    'faults-left-no-wrong-rows',
+    'unknown',
+    { findings: [{ message: 'no charge', finding: { level: 'warning', id: '[pay]' } } as never] },
+  ],
   ['requests-took-effect', 'unknown', { ineffective: ['a was refused'] }],
   ['rows-were-compared', 'unknown', { hasComparedRows: false }],
   ['all-pairs-ran', 'unknown', { unfinished: ['[a, b]'] }],

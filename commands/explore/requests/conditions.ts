@@ -6,6 +6,7 @@ import {
 } from '../../../core/verdict/decision.ts';
 import { plural } from '../../../reports/format.ts';
 import { type SearchFacts, noCaseFailed, searchFinished } from '../conditions.ts';
+import type { Failure } from '../../../core/run/exploration.ts';
 import type { Disagreement } from './specification.ts';
 
 export interface ListFacts extends SearchFacts {
@@ -15,6 +16,8 @@ export interface ListFacts extends SearchFacts {
   /** A sentence for each request that was refused or wrote nothing in every serial order. */
   readonly ineffective: readonly string[];
   readonly hasComparedRows: boolean;
+  /** The findings that are no failures. */
+  readonly findings: readonly Failure[];
   /** The other conditions of a scenario that the search of a pair or of a request did not meet. */
   readonly unmet: Decision['unmet'];
   /** The pairs and requests whose essential cases did not all start in time. */
@@ -46,6 +49,14 @@ export const listConditions: readonly Condition<ListFacts>[] = [
         ];
   }),
   noCaseFailed,
+  // Only the user can say whether a request must be atomic.
+  requireEvidence('faults-left-no-wrong-rows', ({ findings }) =>
+    findings.flatMap(({ finding, message }) =>
+      finding?.level === 'warning'
+        ? `${message}; list the request in \`atomic\` if that is a bug, or else add accept: ['${finding.id}']`
+        : [],
+    ),
+  ),
   requireEvidence('requests-took-effect', ({ ineffective }) =>
     [...new Set(ineffective)].slice(0, 3),
   ),

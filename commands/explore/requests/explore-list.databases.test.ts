@@ -174,8 +174,9 @@ it('the rows of a worker are compared although it loads slowly', async () => {
   await expect(explored).rejects.toThrow('rows that worker writes more than a second after');
 });
 
-it('rows that a retry does not repair are a warning, and a failure if the request is atomic', async () => {
-  const { comparison } = await run('autocommit', buy, { faults: 'default' });
+it('rows that a retry does not repair are a doubt, and a failure if the request is atomic', async () => {
+  const { comparison, valid, reason } = await run('autocommit', buy, { faults: 'default' });
+  expect([valid, reason]).toEqual(['unknown', expect.stringContaining('`atomic`')]);
   const { pin = '', finding } =
     comparison?.findings.find((each) => each.finding?.kind === 'retry') ?? {};
   expect(finding).toMatchObject({

@@ -15,7 +15,7 @@ import { type Part, summarizeParts } from './summarize.ts';
 import { assertAmong } from './validate.ts';
 
 export interface ListOptions extends SearchOptions, ApplicationOptions {
-  /** For requests that are not atomic. Their rows can only cause warnings, which do not justify restarts. */
+  /** For requests that are not atomic. Their rows can only cause doubts, which do not justify restarts. */
   readonly basicFaults: readonly FaultKind[];
 }
 

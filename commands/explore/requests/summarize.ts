@@ -64,6 +64,7 @@ export function summarizeParts(
   const { valid, unmet } = decide(listConditions, {
     cases,
     failures,
+    findings,
     disagreements,
     unrestored: [...application.unrestored],
     harnessError,
