@@ -2,12 +2,14 @@ import { Errors } from '@oclif/core';
 import { escapeOutput } from '../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite, exitCodes } from '../core/verdict/exit-codes.ts';
 import { formatParseError } from './shared/parse-errors.ts';
-import { exitAfterHealing, exitWhenIdle } from './shared/exit-after-healing.ts';
+import { exitWhenIdle } from './shared/exit-after-healing.ts';
 import { messageOf } from '../core/failure.ts';
 import { tellHost } from '../core/host/host-exchange.ts';
 import { commands } from './commands.ts';
 import { dispatch } from './dispatch.ts';
 import { getErrorExitCode } from './shared/errors.ts';
+import { guardProcess } from './shared/guard-process.ts';
+import { applyFatalError } from './shared/interrupt.ts';
 
 /** Runs one command line, then exits the process with its exit code. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -21,11 +23,7 @@ export async function main(args: readonly string[]): Promise<void> {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE' && error.code !== 'ECONNRESET') outputErrors.push(error);
   });
-  // Node.js would exit with code 1, which means an invalid run.
-  process.on('uncaughtException', (error) => {
-    reportError(error, null);
-    exitAfterHealing(exitCodes.error);
-  });
+  guardProcess((error) => reportError(error, null));
   process.on('exit', () => tellHost({ kind: 'exit' }));
   await runCommandLine(args);
   const [outputError] = outputErrors;
@@ -33,7 +31,7 @@ export async function main(args: readonly string[]): Promise<void> {
     process.stderr.write(`dtest: standard output could not be written: ${outputError.message}\n`);
     process.exitCode = exitCodeAfterFailedWrite(Number(process.exitCode ?? 0));
   }
-  exitWhenIdle(Number(process.exitCode ?? 0));
+  exitWhenIdle(applyFatalError(Number(process.exitCode ?? 0)));
 }
 
 /** Runs a command line and sets `process.exitCode`, without exiting. */

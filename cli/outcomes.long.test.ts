@@ -1,4 +1,5 @@
 // Ends each command that has `--junit` in each way, and compares all its outputs.
+import { hash } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
@@ -7,6 +8,7 @@ import type { Bench } from '../core/run/bench.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { type Status, exitCodes } from '../core/verdict/exit-codes.ts';
 import { commands } from './commands.ts';
+import type { OutcomeJson } from './shared/ci/publisher.ts';
 import { expectFits } from './shared/ci/testing/schemas.ts';
 import type { CommandOutput } from './testing/in-process.ts';
 import { bin } from './testing/installation.ts';
@@ -18,12 +20,13 @@ afterEach(() => vi.unstubAllEnvs());
 const marker = join(directory, 'under-load');
 const service = [process.execPath, join(import.meta.dirname, 'testing/switchable-service.ts')];
 
-/** Writes a system file whose service shows its mode from the given request on. */
-function createSystem(mode: string, underLoadAt = 40): string {
+/** Writes a system file whose service shows its mode from the given request on. `code` runs when the file is loaded. */
+function createSystem(mode: string, underLoadAt = 40, code = ''): string {
   const env = { MODE: mode, MARKER: marker, UNDER_LOAD_AT: underLoadAt };
   return `./${write(
-    `${mode}-${underLoadAt}/system.mjs`,
+    `${mode}-${underLoadAt}-${hash('md5', code)}/system.mjs`,
     `import { defineSystem, http } from 'dtest';
+${code}
 export default defineSystem({
   name: 'store',
   roles: { web: { nodes: 1, command: ${JSON.stringify(service)}, env: ({ port }) => ({ ...${JSON.stringify(env)}, PORT: port }) } },
@@ -213,13 +216,22 @@ function splitWords(line: string): string[] {
   return [...line.matchAll(/'([^']*)'|\S+/gu)].map(([word, quoted]) => quoted ?? word);
 }
 
-async function executeAndTerminate(line: string): Promise<CommandOutput> {
+function start(line: string) {
   rmSync(marker, { force: true });
-  const child = execa(process.execPath, [bin, ...splitWords(line)], {
+  return execa(process.execPath, [bin, ...splitWords(line)], {
     cwd: directory,
     reject: false,
     forceKillAfterDelay: false,
   });
+}
+
+async function executeInSubprocess(line: string): Promise<CommandOutput> {
+  const { exitCode = -1, stdout, stderr } = await start(line);
+  return { exitCode, stdout, stderr };
+}
+
+async function executeAndTerminate(line: string): Promise<CommandOutput> {
+  const child = start(line);
   await eventually(
     'the load',
     () => existsSync(marker) || child.nodeChildProcess.exitCode !== null,
@@ -299,6 +311,44 @@ describe.each(Object.keys(table))('all outputs of dtest %s agree', (command) => 
       outcome: { status },
     });
     expectFits('outcome.json', { schema, exitCode, outcome });
+  });
+});
+
+describe("the application's code cannot set the exit code", () => {
+  /** Returns code that acts once the service is under load. */
+  const underLoad = (action: string): string => `import { existsSync } from 'node:fs';
+const timer = setInterval(() => {
+  if (!existsSync(${JSON.stringify(marker)})) return;
+  clearInterval(timer);
+  ${action};
+}, 10);`;
+  const endless = (command: string, code: string): string =>
+    `${command} --system ${createSystem('announcing', 40, code)} ${load} --nemesis none --time 1h`;
+
+  it.each([
+    [
+      'a call of process.exit',
+      `import { exit } from 'node:process';\n${underLoad('exit(0)')}`,
+      /system\.mjs:\d+ called process\.exit\(0\)/u,
+    ],
+    [
+      'a handler of uncaught errors',
+      `process.on('uncaughtException', () => process.exit(0));\n${underLoad("throw new Error('pool closed')")}`,
+      /pool closed/u,
+    ],
+  ])('by %s, after which the run is still checked', async (_, code, reason) => {
+    const line = `${endless('run rw', code)} --json`;
+    const { stdout } = await executeAndCheck(line, 'error', executeInSubprocess);
+    const { path, outcome } = JSON.parse(stdout) as OutcomeJson & { path: string };
+    expect(outcome.reason).toMatch(reason);
+    expect(JSON.parse(read(path, 'results.json'))).toMatchObject({ valid: 'unknown' });
+  });
+
+  it('by its handlers of SIGTERM and of the exit', async () => {
+    const code = `process.on('SIGTERM', () => process.exit(0)).on('exit', () => process.exit(0));`;
+    const line = endless('campaign --workloads rw', code);
+    const { stdout } = await executeAndCheck(line, 'unknown', executeAndTerminate);
+    expect(stdout).toContain('summary.html');
   });
 });
 

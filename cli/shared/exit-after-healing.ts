@@ -2,7 +2,31 @@ import { openClusters } from '../../worlds/existing/open-clusters.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
 import { messageOf } from '../../core/failure.ts';
 
+/** `guardProcess` replaces `process.exit`. */
+const exitProcess = process.exit.bind(process);
+
 let isHealing = false;
+let finalExitCode: number | undefined;
+
+/** From here on, no callback of the user's code can change the exit code. */
+function fixExitCode(exitCode: number): void {
+  finalExitCode = exitCode;
+  process.on('exit', () => (process.exitCode = exitCode));
+}
+
+export function isResultFinal(): boolean {
+  return finalExitCode !== undefined;
+}
+
+/** Exits at once if the exit code is known already. */
+export function exitIfFinal(): void {
+  if (finalExitCode !== undefined) exitProcess(finalExitCode);
+}
+
+function exitNow(exitCode: number): never {
+  fixExitCode(exitCode);
+  return exitProcess(exitCode);
+}
 
 /**
  * Exits without unwinding the stack, but first heals every existing cluster: unlike a cluster that dtest started,
@@ -10,7 +34,7 @@ let isHealing = false;
  */
 export function exitAfterHealing(exitCode: number, { force = false } = {}): void {
   if (isHealing && !force) return;
-  if (isHealing || openClusters.size === 0) process.exit(exitCode);
+  if (isHealing || openClusters.size === 0) exitNow(exitCode);
   isHealing = true;
   process.stderr.write(
     'dtest: healing the cluster before exiting; press Ctrl-C again to leave that to dtest clean\n',
@@ -22,7 +46,7 @@ export function exitAfterHealing(exitCode: number, { force = false } = {}): void
       process.stderr.write(`dtest: ${escapeOutput(messageOf(error))}\n`);
     }
   });
-  void Promise.all(heals).then(() => process.exit(exitCode));
+  void Promise.all(heals).then(() => exitNow(exitCode));
 }
 
 /**
@@ -34,8 +58,7 @@ export function exitWhenIdle(exitCode: number): void {
     exitAfterHealing(exitCode);
     return;
   }
-  // The result is final, whatever a leftover callback of the user's code does.
-  process.removeAllListeners('beforeExit').removeAllListeners('uncaughtException');
-  process.on('uncaughtException', () => undefined).on('exit', () => (process.exitCode = exitCode));
-  setTimeout(() => process.exit(exitCode), 100).unref();
+  fixExitCode(exitCode);
+  process.removeAllListeners('beforeExit');
+  setTimeout(() => exitNow(exitCode), 100).unref();
 }

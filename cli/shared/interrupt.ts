@@ -2,6 +2,8 @@ import { isatty } from 'node:tty';
 import { exitAfterHealing } from './exit-after-healing.ts';
 import { Termination } from '../../core/concurrent/termination.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
+import { messageOf } from '../../core/message-of.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 
 /** The conventional exit code after SIGINT. */
 export const interruptedCode = 130;
@@ -30,8 +32,32 @@ function listTerminationSignals(): readonly NodeJS.Signals[] {
 
 type SignalHandler = Disposable & { readonly signal: AbortSignal };
 
-/** The signal of the outermost `watchTermination`, which the ones inside it share. */
-let sharedTermination: AbortSignal | undefined;
+/** The outermost `watchTermination`, whose signal the ones inside it share. */
+let watcher: { readonly signal: AbortSignal; terminate(cause: string): void } | undefined;
+let wasInterrupted = false;
+let fatalError: string | undefined;
+
+/** Whether a signal or an error is ending the command. */
+export function isEnding(): boolean {
+  return wasInterrupted || watcher?.signal.aborted === true;
+}
+
+/** Ends the command as SIGTERM does, after an error that no caller can catch. */
+export function endAfterError(error: unknown): void {
+  fatalError ??= maskSecrets(messageOf(error));
+  if (watcher === undefined) exitAfterHealing(exitCodes.error);
+  else watcher.terminate('an error');
+}
+
+/** Returns the message of the error that has ended the command, if one has. */
+export function getFatalError(): string | undefined {
+  return fatalError;
+}
+
+/** A violation still counts after such an error, but no other result does. */
+export function applyFatalError(exitCode: number): number {
+  return fatalError === undefined || exitCode === exitCodes.invalid ? exitCode : exitCodes.error;
+}
 
 /**
  * Handles SIGTERM, SIGHUP and a SIGINT that no user has sent, until it is disposed of, by aborting its signal
@@ -41,25 +67,24 @@ let sharedTermination: AbortSignal | undefined;
 export function watchTermination(
   giveUp: () => Promise<number> = () => Promise.resolve(exitCodes.unknown),
 ): SignalHandler {
-  if (sharedTermination !== undefined) {
-    return { signal: sharedTermination, [Symbol.dispose]: () => undefined };
-  }
+  if (watcher !== undefined) return { signal: watcher.signal, [Symbol.dispose]: () => undefined };
   const controller = new AbortController();
   const terminationSignals = listTerminationSignals();
   let deadline: NodeJS.Timeout | undefined;
   const exit = async (): Promise<void> =>
-    exitAfterHealing(await giveUp().catch(() => exitCodes.error));
+    exitAfterHealing(applyFatalError(await giveUp().catch(() => exitCodes.error)));
   // A repeated signal changes nothing: `timeout` and npx pass on one that the whole group also gets.
-  const terminate = (name: NodeJS.Signals): void => {
-    if (name !== 'SIGHUP') deadline ??= setTimeout(() => void exit(), terminationDeadlineMs);
-    controller.abort(new Termination(name));
+  const terminate = (cause: string): void => {
+    if (cause !== 'SIGHUP') deadline ??= setTimeout(() => void exit(), terminationDeadlineMs);
+    controller.abort(new Termination(cause));
   };
-  for (const name of terminationSignals) process.on(name, terminate);
-  sharedTermination = controller.signal;
+  // A listener of the application may throw, which skips those after it.
+  for (const name of terminationSignals) process.prependListener(name, terminate);
+  watcher = { signal: controller.signal, terminate };
   return {
     signal: controller.signal,
     [Symbol.dispose]() {
-      sharedTermination = undefined;
+      watcher = undefined;
       clearTimeout(deadline);
       for (const name of terminationSignals) process.off(name, terminate);
     },
@@ -87,11 +112,12 @@ export function interruptible(onInterrupt: () => void): SignalHandler {
       exit();
       return;
     }
+    wasInterrupted = true;
     interruption.abort();
-    for (const name of terminationSignals) process.on(name, exit);
+    for (const name of terminationSignals) process.prependListener(name, exit);
     onInterrupt();
   };
-  process.on('SIGINT', interrupt);
+  process.prependListener('SIGINT', interrupt);
   return {
     signal,
     [Symbol.dispose]() {

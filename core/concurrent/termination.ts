@@ -5,8 +5,9 @@
 export class Termination extends Error {
   override readonly name = 'Termination';
 
-  constructor(signalName: string) {
-    super(`cut short by ${signalName}`);
+  /** `cause` is a signal's name, or a phrase such as `an error`. */
+  constructor(cause: string) {
+    super(`cut short by ${cause}`);
   }
 }
 

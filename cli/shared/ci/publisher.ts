@@ -11,7 +11,7 @@ import {
 import { formatHeadline } from '../../../reports/headline.ts';
 import { wantsColor } from '../color.ts';
 import { getErrorExitCode } from '../errors.ts';
-import { watchTermination } from '../interrupt.ts';
+import { applyFatalError, getFatalError, watchTermination } from '../interrupt.ts';
 import type { TestOutcome } from '../outcome.ts';
 import { createBareOutcome } from './bare-outcome.ts';
 import { isGitHubActions, publishToGitHub } from './github.ts';
@@ -150,6 +150,9 @@ export class Publisher {
 
   #amend(tested: Outcome, unwritten: readonly string[]): Outcome {
     const { reason } = tested;
+    const fatalError = getFatalError();
+    if (fatalError !== undefined && applyFatalError(tested.exitCode) === exitCodes.error)
+      return { exitCode: exitCodes.error, reason: fatalError };
     const exitCode =
       unwritten.length === 0 ? tested.exitCode : exitCodeAfterFailedWrite(tested.exitCode);
     if (exitCode === tested.exitCode) return { exitCode, reason };
