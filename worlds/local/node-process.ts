@@ -1,13 +1,12 @@
 import { closeSync, openSync } from 'node:fs';
-import { type Result, execa } from 'execa';
 import type { Lines } from '../../core/system/exchange.ts';
-import type { NodeExit } from '../../core/cluster/incarnation.ts';
 import { withDeadline } from '../shared/wait.ts';
 import { ProcessFamily } from './process-family.ts';
 import { type ProcessLister, freezeAndKill } from './process-tree.ts';
-import { terminateGroups, waitUntilReaped } from './process-group.ts';
+import { terminateGroups } from './process-group.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 import type { RecordedProcess } from './run-record.ts';
+import { type ExitStatus, type Leader, spawnLeader } from './spawn/spawn.ts';
 import { createLineStreams } from './standard-lines.ts';
 
 /** One incarnation of a node, from spawn to exit. */
@@ -21,18 +20,16 @@ export interface NodeProcess {
   /** Resolves with a description of how it exited. */
   readonly ended: Promise<string>;
   /** Resolves on exit with its status, or with null if dtest stopped it or could not spawn it. */
-  readonly ownExit: Promise<Omit<NodeExit, 'log'> | null>;
+  readonly ownExit: Promise<ExitStatus | null>;
   /** Resolves on exit with its status if `terminate` had asked for that, and otherwise with null. */
-  readonly exitAfterStop: Promise<Omit<NodeExit, 'log'> | null>;
+  readonly exitAfterStop: Promise<ExitStatus | null>;
   hasExited(): boolean;
   /** Lists it and the other processes of the node. See `ProcessFamily`. */
   readonly list: ProcessLister;
   /** Sends SIGTERM to its group and to its daemons, and resolves with whether they exited in time. */
   terminate(): Promise<boolean>;
-  /** Sends SIGKILL to all processes of the node, and resolves when all have exited. */
+  /** Sends SIGKILL to all processes of the node, and resolves when all have exited and been reaped. */
   kill(beforeKill?: (list: ProcessLister) => Promise<void>): Promise<void>;
-  /** After its exit, waits until the PIDs of the node's other processes are free too. */
-  waitUntilReaped(): Promise<void>;
 }
 
 export interface NodeProcessOptions {
@@ -53,64 +50,64 @@ const killDeadlineMs = 15_000;
  * writes directly to its log file, so it is independent of this process unless it uses its standard
  * streams for messages.
  */
-export function spawnNodeProcess({
+export async function spawnNodeProcess({
   command,
   directory,
   environment,
   logPath,
   usesStdio = false,
-}: NodeProcessOptions): NodeProcess {
-  const [file = '', ...parameters] = command;
-  const log = openSync(logPath, 'a');
-  // Execa passes any file descriptor to the child, but its types allow only those up to 9.
-  const output = log as 3;
+}: NodeProcessOptions): Promise<NodeProcess> {
   const family = new ProcessFamily();
-  const child = execa(file, parameters, {
-    cwd: directory,
-    env: { ...environment, ...family.environment },
-    detached: true,
-    cleanup: false,
-    reject: false,
-    buffer: false,
-    stdin: usesStdio ? 'pipe' : 'ignore',
-    stdout: usesStdio ? 'pipe' : output,
-    stderr: output,
-  });
+  const variables = { ...process.env, ...environment, ...family.environment };
+  const log = openSync(logPath, 'a');
+  const leader = await spawnLeader(
+    { command, directory, environment: variables },
+    { log, usesStdio },
+  );
   closeSync(log);
-  child.nodeChildProcess.unref();
-  const group = child.pid;
-  let hasExited = group === undefined;
-  const list: ProcessLister = () => family.list(hasExited ? undefined : group);
+  return typeof leader === 'string' ? createFailedProcess(leader) : trackProcess(leader, family);
+}
+
+function createFailedProcess(reason: string): NodeProcess {
+  return {
+    group: undefined,
+    lines: null,
+    identity: Promise.resolve(null),
+    ended: Promise.resolve(`could not be started: ${reason}`),
+    ownExit: Promise.resolve(null),
+    exitAfterStop: Promise.resolve(null),
+    hasExited: () => true,
+    list: () => Promise.resolve([]),
+    terminate: () => Promise.resolve(true),
+    kill: () => Promise.resolve(),
+  };
+}
+
+function trackProcess(leader: Leader, family: ProcessFamily): NodeProcess {
+  const { pid: group, exit, stdin, stdout, subreaper } = leader;
+  let hasExited = false;
+  const list: ProcessLister = () => family.list(hasExited ? undefined : group, subreaper?.getPid());
   // A wrapper shell exits immediately on SIGTERM, but the program still gets its grace period.
   let terminated = Promise.resolve(true);
-  const killedGroups: number[] = [];
-  const killAll = async (leader: number, beforeKill?: Parameters<NodeProcess['kill']>[0]) => {
-    killedGroups.push(...(await freezeAndKill(list, [leader], beforeKill)));
-  };
   // Kills whatever a dead node leaves behind. It is safe to signal the group only now: its ID
   // is reserved while it has members, and may be reused once it has none.
-  const gone = new Promise<void>((resolve, reject) => {
-    child.nodeChildProcess.once('exit', () => {
-      hasExited = true;
-      if (group === undefined) resolve();
-      else terminated.then(() => killAll(group)).then(resolve, reject);
-    });
+  const gone = exit.then(async () => {
+    hasExited = true;
+    await terminated;
+    await freezeAndKill(list, [group]);
+    // A process of another user survives the signal, and keeps the subreaper alive.
+    if (subreaper?.getPid() !== undefined && (await list()).length === 0) await subreaper.exit;
   });
   gone.catch(() => undefined);
-  let isStopped = group === undefined;
+  let isStopped = false;
   let isTerminated = false;
-  const status = child.then(({ exitCode = null, signal = null }) => ({ code: exitCode, signal }));
-  const { stdin, stdout } = child;
   return {
     group,
-    lines:
-      group === undefined || stdin === null || stdout === null
-        ? null
-        : createLineStreams(stdin, stdout),
-    identity: group === undefined ? Promise.resolve(null) : processTable.look(group),
-    ended: child.then(describeExit),
-    ownExit: status.then((exit) => (isStopped ? null : exit)),
-    exitAfterStop: status.then((exit) => (isTerminated ? exit : null)),
+    lines: stdin === null || stdout === null ? null : createLineStreams(stdin, stdout),
+    identity: processTable.look(group),
+    ended: exit.then(describeExit),
+    ownExit: exit.then((status) => (isStopped ? null : status)),
+    exitAfterStop: exit.then((status) => (isTerminated ? status : null)),
     hasExited: () => hasExited,
     list,
     terminate: () => {
@@ -122,16 +119,10 @@ export function spawnNodeProcess({
       return terminated;
     },
     kill: async (beforeKill) => {
-      if (group === undefined) return;
       isStopped ||= !hasExited;
-      if (!hasExited) await killAll(group, beforeKill);
+      if (!hasExited) await freezeAndKill(list, [group], beforeKill);
       const message = `expected process ${group} to exit after SIGKILL within ${killDeadlineMs} ms`;
       await withDeadline(gone, killDeadlineMs, () => new Error(message));
-    },
-    waitUntilReaped: async () => {
-      if (group === undefined) return;
-      await gone;
-      await waitUntilReaped(killedGroups);
     },
   };
 }
@@ -142,9 +133,6 @@ function listRootGroups(members: readonly ProcessEntry[]): readonly number[] {
   return [...new Set(members.filter(({ parent }) => !pids.has(parent)).map(({ group }) => group))];
 }
 
-function describeExit(result: Pick<Result, 'exitCode' | 'signal' | 'originalMessage'>): string {
-  const { exitCode, signal, originalMessage } = result;
-  if (signal !== undefined) return `was ended by ${signal}`;
-  if (exitCode !== undefined) return `exited with code ${exitCode}`;
-  return `could not be started: ${originalMessage ?? 'the reason is unknown'}`;
+function describeExit({ code, signal }: ExitStatus): string {
+  return signal === null ? `exited with code ${String(code)}` : `was ended by ${signal}`;
 }

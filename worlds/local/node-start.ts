@@ -78,6 +78,8 @@ export interface Activation {
   isStarting: boolean;
   isKilled: boolean;
   child: NodeProcess | undefined;
+  /** Resolves once the latest spawn has set `child`. */
+  spawned: Promise<unknown>;
   started: Promise<void>;
 }
 
@@ -98,6 +100,7 @@ export function activate(
     isStarting: true,
     isKilled: false,
     child: undefined,
+    spawned: Promise.resolve(),
     started: Promise.resolve(),
   };
   activation.started = startWithRetries(activation, options, records, previous).finally(() => {
@@ -120,7 +123,8 @@ async function startWithRetries(
   const { id, directory, startIn = directory, listens, exchange } = options;
   const kind = incarnations.getNextKind();
   const { command, environment, files } = options.getProgram(kind);
-  await previous?.waitUntilReaped();
+  // After a crash, its other processes may still hold their PIDs.
+  await previous?.kill();
   await records.erasedLogs.copyFiles();
   for (const [name, content] of Object.entries(files))
     overwriteInside(directory, join(dataDirOf('.'), name), content);
@@ -130,14 +134,15 @@ async function startWithRetries(
     const logStart = (await stat(logPath).catch(() => null))?.size ?? 0;
     assertNotKilled(activation, id);
     const usesStdio = exchange !== undefined;
-    const child = spawnNodeProcess({
+    const spawned = spawnNodeProcess({
       command,
       directory: startIn,
       environment,
       logPath,
       usesStdio,
-    });
-    activation.child = child;
+    }).then((child) => (activation.child = child));
+    activation.spawned = spawned.catch(() => undefined);
+    const child = await spawned;
     void recordLifetime(child, options, { ...records, logStart, kind });
     const member = child.lines === null ? undefined : exchange?.admit(id, child.lines);
     const logEnd = async (): Promise<string> => lastLines(await readLogEnd(logPath, logStart), 20);

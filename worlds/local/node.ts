@@ -44,6 +44,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     const ending = activation;
     if (ending === undefined) return;
     ending.isKilled = true;
+    await ending.spawned;
     await ending.child?.kill(options.recordResources);
     await options.refreshPorts?.();
     previous = ending.child ?? previous;

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -73,13 +73,19 @@ describe('a daemon of a node', () => {
     expect(await processTable.look(pid)).toBeNull();
   });
 
-  it.runIf(isLinux())(
-    'is reported if it serves the port but has cleared its environment',
-    async () => {
-      const { node, addresses } = await startDetached('{}');
-      await expect(assertOwnsPorts('n1', await node.pids(), addresses)).rejects.toThrow(
-        'in the foreground',
-      );
-    },
+  it.runIf(isLinux())('is adopted and reaped, even if it has cleared its environment', async () => {
+    const { node, pid, addresses } = await startDetached('{}');
+    await assertOwnsPorts('n1', await node.pids(), addresses);
+    const parent = (await processTable.look(pid))?.parent;
+    expect(readFileSync(`/proc/${parent}/cmdline`, 'utf8')).toContain('subreaper-main');
+    await node.kill();
+    expect([pid, parent].filter((each) => existsSync(`/proc/${each}`))).toEqual([]);
+  });
+});
+
+it('reports a port that a process outside the node serves', { skip: !isLinux() }, async () => {
+  const [{ node }, other] = await Promise.all([startDetached('{}'), startDetached('{}')]);
+  await expect(assertOwnsPorts('n1', await node.pids(), other.addresses)).rejects.toThrow(
+    'in the foreground',
   );
 });

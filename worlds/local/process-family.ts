@@ -7,8 +7,9 @@ const variable = 'DTEST_START';
 
 /**
  * The processes of one start of a node, which every fault must reach: the command's process, its
- * group, every process that has inherited its mark, and all their descendants. The mark is a variable
- * of the environment, like that of a run. It finds a daemon, which has neither the group nor a parent there.
+ * group, every process that its subreaper has adopted or that has inherited its mark, and all their
+ * descendants. The mark is a variable of the environment, like that of a run. It finds a daemon where
+ * there is no subreaper.
  */
 export class ProcessFamily {
   readonly #mark = randomUUID();
@@ -23,8 +24,8 @@ export class ProcessFamily {
     return { [variable]: this.#mark };
   }
 
-  /** Lists the members. `leader` is the command's process, unless it has exited: its ID may be reused. */
-  async list(leader: number | undefined): Promise<readonly ProcessEntry[]> {
+  /** Lists the members. Pass the ID of the command's process or its subreaper only until it exits: it may be reused. */
+  async list(leader: number | undefined, subreaper?: number): Promise<readonly ProcessEntry[]> {
     const all = await processTable.all();
     const known = this.#isMember;
     const unseen = all.filter((entry) => !known.has(identify(entry)));
@@ -34,6 +35,7 @@ export class ProcessFamily {
       (entry) =>
         entry.pid === leader ||
         entry.group === leader ||
+        entry.parent === subreaper ||
         (known.get(identify(entry)) ??
           environments.get(entry.pid)?.includes(`${variable}=${this.#mark}`) === true),
     );

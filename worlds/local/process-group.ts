@@ -12,11 +12,6 @@ const signalEffects = {
 
 const deadlineMs = 10_000;
 const pollMs = 4;
-/** More than twice the 2 s for which a slow process 1 has left zombies. */
-const reapingMs = 5000;
-
-/** Process 1 of a container may reap late, or never. After one futile wait, no restart is delayed again. */
-let hasReaper = true;
 
 /**
  * Signals process groups, and resolves once the signal has taken effect on every member, which is
@@ -53,15 +48,6 @@ export async function terminateGroups(groups: readonly number[]): Promise<boolea
   const isEmpty = async () =>
     (await processTable.all()).every(({ group }) => !groups.includes(group));
   return pollUntil(isEmpty, stopGraceMs, 10 * pollMs);
-}
-
-/**
- * Waits, for a limited time, until killed groups have no zombies. A zombie keeps its PID, so a program
- * that finds that PID in its lock file refuses to start, as PostgreSQL does.
- */
-export async function waitUntilReaped(groups: readonly number[]): Promise<void> {
-  const isReaped = () => Promise.resolve(!groups.some((group) => sendToGroup(group, 0)));
-  if (hasReaper) hasReaper = await pollUntil(isReaped, reapingMs, pollMs);
 }
 
 /** Sends a signal, and returns whether the group existed. */

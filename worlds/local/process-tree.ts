@@ -53,17 +53,16 @@ export async function freezeProcesses(
 
 /**
  * Kills processes. They are frozen first, because an orphan can no longer be traced to its parent.
- * `inspect` runs while they are frozen. Resolves with their groups.
+ * `inspect` runs while they are frozen.
  */
 export async function freezeAndKill(
   list: ProcessLister,
   known: readonly number[],
   inspect?: (list: ProcessLister) => Promise<void>,
-): Promise<readonly number[]> {
+): Promise<void> {
   const groups = await freezeProcesses(list, known);
   try {
     await inspect?.(list);
-    return groups;
   } finally {
     await signalGroup(groups, 'SIGKILL');
   }
