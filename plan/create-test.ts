@@ -9,6 +9,7 @@ import { lookUp } from '../core/collections/lookup.ts';
 import { ownerMark } from '../worlds/shared/owner.ts';
 import { type Parts, getNemeses } from './registry/parts.ts';
 import { realClock } from '../worlds/shared/real-clock.ts';
+import { watchHeap } from '../worlds/shared/heap-watch.ts';
 
 export interface TestRequest {
   readonly plan: Plan;
@@ -46,6 +47,7 @@ export function createTest(
     system,
     nemeses: new Map([...kinds].map((kind) => [kind, lookUp('fault', known, kind)])),
     clock,
+    isHeapFull: watchHeap(),
     cluster: { runId, owner: ownerMark(), keep, workDir },
   };
 }

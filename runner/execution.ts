@@ -75,6 +75,8 @@ export interface Execution extends Measurements {
   readonly ignoresKeys?: boolean;
   /** Set if a fault waited in vain for the system to serve. */
   readonly stall?: string | undefined;
+  /** Set if the main phase ended before its time because the heap was filling up. It says so. */
+  readonly outOfMemory?: string | undefined;
   /** Why the main phase ended early, or null if it did not. */
   readonly cutShort: string | null;
   /** The invariant violations that the world reported. */
@@ -110,6 +112,7 @@ export function collectExecution(
     quiet: aftermath.quiet,
     clientNodes: test.system.traits?.asksAllNodes === true ? undefined : workers.nodes,
     stall: main.stall,
+    outOfMemory: main.outOfMemory,
     ignoresKeys: start.ignoresKeys,
     facts: {
       ...collectFacts(test, cluster),

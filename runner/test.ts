@@ -17,6 +17,8 @@ export interface Test {
   /** The kinds of faults that the plan names. */
   readonly nemeses: ReadonlyMap<string, Nemesis>;
   readonly clock: Clock;
+  /** Whether the heap is too full to record more, if the check will need this much besides. Default: never. */
+  readonly isHeapFull?: (reservedBytes: number) => boolean;
   /** Opens the load balancer that clients connect to, if the plan has one. */
   readonly openLoadBalancer?: OpenLoadBalancer;
   readonly cluster: Pick<WorldOptions, 'runId' | 'owner' | 'keep' | 'workDir'>;

@@ -24,6 +24,7 @@ import { addEchoReads, createFreshReads, createRunControl } from './run-control.
 import { hasQuiescence } from '../../core/cluster/cluster.ts';
 import { StandstillWatch, type WatchContext } from '../standstill/watch.ts';
 import { getRecoveryPolicy } from '../recovery-policy.ts';
+import { type MemoryWatch, watchMemory } from '../memory-watch.ts';
 
 export interface MainPhase {
   /** When the main phase ended, in nanoseconds of the run's clock. */
@@ -43,13 +44,15 @@ export interface MainPhase {
   readonly stalledQuorum: ObservedOutage | undefined;
   /** Whether a violation ended the phase. */
   readonly isDecided: boolean;
+  /** Set if the phase ended early because the heap was filling up. It says so. */
+  readonly outOfMemory: string | undefined;
   /** Knows whether the cluster has stopped serving before any fault. */
   readonly standstills: StandstillWatch;
 }
 
 /**
- * Runs the workload under faults until the time, the operation limit, a violation or the user ends
- * it, then heals the faults.
+ * Runs the workload under faults until the time, the operation limit, a violation, a full heap or the
+ * user ends it, then heals the faults.
  */
 export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
   const { test, recorder, observer, meter, earlyStop, listener } = context;
@@ -103,7 +106,8 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
     await Promise.allSettled([injecting]);
     return earlyStop.explainLostControl() ?? injecting;
   };
-  const tracked = trackOperations(source, trackers);
+  const memory = watchMemory(context, stop);
+  const tracked = trackOperations(source, trackers, memory);
   const gated = run?.clients.wrap(tracked) ?? tracked;
   const isHeld = (): boolean => run?.clients.holds.at(-1)?.toMs === Infinity;
   const { working, reading } = sendOperations(
@@ -130,7 +134,7 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;
   const stall = trackers?.pace.stall;
   const holds = [...(run?.clients.holds ?? []), ...pauses].sort((a, b) => a.fromMs - b.fromMs);
-  const ending = { mainEndNs, unissued, holds, unhealed, isDecided };
+  const ending = { mainEndNs, unissued, holds, unhealed, isDecided, outOfMemory: memory.note };
   return { ...ending, stall, stalledQuorum, driver, standstills };
 }
 
@@ -183,16 +187,18 @@ function stabilizeNetwork({ test, cluster }: RunContext): void {
   if (hasQuiescence(cluster)) test.clock.after(calmAfterMs, () => cluster.calm());
 }
 
-/** Reports each operation to the trackers, which use it to time faults. */
+/** Reports each operation to the trackers, which use it to time faults, and to the watch of the memory. */
 function trackOperations(
   source: WorkSource,
   trackers: ReturnType<typeof createTrackers>,
+  memory: MemoryWatch,
 ): WorkSource {
   const update: WorkSource['update'] = (event) => {
     source.update(event);
     if (isFaultEvent(event)) return;
     trackers?.pace.add(event);
     trackers?.updates.add(event);
+    memory.countEvent();
   };
   return { take: (worker) => source.take(worker), update };
 }

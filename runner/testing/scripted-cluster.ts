@@ -15,6 +15,7 @@ import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { executeTest } from '../execute.ts';
 import { noSink } from '../recorder.ts';
 import { evaluateRun } from '../verdict/evaluate.ts';
+import type { Test } from '../test.ts';
 
 /** The state of the cluster as a script sees it. */
 export interface Scene {
@@ -49,6 +50,8 @@ export interface Script {
   /** Interrupts the run, as Ctrl-C does. */
   readonly signal?: AbortSignal;
   readonly system?: Partial<System>;
+  /** Default: never. */
+  readonly isHeapFull?: Test['isHeapFull'];
 }
 
 export const rejected: Outcome = { phase: 'fail', reason: 'refused', error: 'not the primary' };
@@ -76,7 +79,7 @@ export async function runScript(
 ) {
   const time = createSimulation();
   const { clock } = time;
-  const { controlLostMs = Infinity, readLog } = script;
+  const { controlLostMs = Infinity, readLog, isHeapFull = () => false } = script;
   const running = new Set(['n1', 'n2', 'n3']);
   let cut: readonly Link[] = [];
   let cutAtMs = 0;
@@ -170,7 +173,7 @@ export async function runScript(
   const world = { name: 'local', start } as unknown as World;
   const test = createTest({ plan, parts, world, keep: false }, { runId: 'script', workDir: '' });
   const execution = await time.run(() =>
-    executeTest({ ...test, clock }, noSink, { signal: script.signal }),
+    executeTest({ ...test, clock, isHeapFull }, noSink, { signal: script.signal }),
   );
   const results = await evaluateRun(plan, execution, createChecker(plan, workload), {
     workload,

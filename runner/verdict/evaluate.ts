@@ -137,9 +137,10 @@ function listNodesToAsk(plan: Plan, { clientNodes }: Execution): readonly NodeId
 
 function listWarnings(
   plan: Plan,
-  { history, statusSamples, logEnds = [] }: Execution,
+  { history, statusSamples, logEnds = [], outOfMemory }: Execution,
 ): RunWarning[] {
   return [
+    ...(outOfMemory === undefined ? [] : [{ summary: outOfMemory, log: [] }]),
     ...warnOfIgnoredFields(statusSamples),
     ...listDelayWarnings({ plan, history }),
     ...logEnds.map((summary) => ({ summary, log: [] })),
@@ -179,8 +180,8 @@ function computeStats(
 }
 
 /** A reader of this one line must not miss that the run has ended early. */
-function describeValidRun({ summary }: Verdict, { cutShort }: Execution): string {
-  return cutShort === null ? summary : `${summary}; ${cutShort}`;
+function describeValidRun({ summary }: Verdict, { cutShort, outOfMemory }: Execution): string {
+  return [summary, outOfMemory ?? [], cutShort ?? []].flat().join('; ');
 }
 
 function describeProblem(
@@ -188,10 +189,12 @@ function describeProblem(
   execution: Execution,
   decidedBy: string,
 ): string {
-  const { outside, history } = execution;
+  const { outside, history, outOfMemory } = execution;
   const divergence =
     valid === 'invalid' && decidedBy === 'history-is-correct' ? describeDivergence(history) : null;
-  const problem = divergence === null ? summary : `${summary}; ${divergence}`;
+  // A violation stands however long the run was, but a lack of evidence may be due to its early end.
+  const addition = valid === 'unknown' ? (outOfMemory ?? null) : divergence;
+  const problem = addition === null ? summary : `${summary}; ${addition}`;
   return outside.length === 0 ? problem : `outside assumptions (${outside.join(', ')}): ${problem}`;
 }
 
