@@ -47,14 +47,15 @@ export function defineJourneys(world: 'docker' | 'local'): void {
       'dtest.config.json': JSON.stringify({ nemesisInterval: '3s', ...more }),
     });
     await createRepository(project, configure({}));
-    const green = await runWorkflow(project, 'correctness.yml', { TIME: '20s' });
+    const raft = { SYSTEM: 'raft', NEMESIS: 'partition,kill,pause' };
+    const green = await runWorkflow(project, 'correctness.yml', { ...raft, TIME: '20s' });
     expect(green.exitCodes, green.output).toEqual([0]);
     expect(readPlan(project).world).toBe(world);
     expect(green.summary).toMatch(/^## ✅/mu);
     expect(project.read('junit.xml')).not.toContain('<failure');
 
     await commit(project, configure({ reads: 'local' }));
-    const red = await runWorkflow(project, 'correctness.yml', { TIME: '10s' });
+    const red = await runWorkflow(project, 'correctness.yml', { ...raft, TIME: '10s' });
     expect(red.exitCodes, red.output).toEqual([1]);
     expect(red.output).toMatch(/^::error .*not linearizable/m);
     expect(red.summary).toMatch(/^## ❌/mu);

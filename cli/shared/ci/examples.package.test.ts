@@ -165,12 +165,17 @@ describe.concurrent('with shorter times,', () => {
       CI_NODE_TOTAL: '1',
     };
     const runJob = async (name: string, expected: number) => {
+      // The simulator runs a protocol much faster than the project's server.
+      const system = name === 'performance' ? {} : { SYSTEM: 'raft' };
       const lines = [
         fakePrograms,
         ...pipeline['.dtest']!.before_script!,
         ...pipeline[name]!.script!,
       ];
-      const { exitCode, stdout, stderr } = await project.attempt(lines.join('\n'), env);
+      const { exitCode, stdout, stderr } = await project.attempt(lines.join('\n'), {
+        ...env,
+        ...system,
+      });
       expect(exitCode, stdout + stderr).toBe(expected);
     };
     const jobs = Object.keys(pipeline).filter((name) => pipeline[name]?.script !== undefined);

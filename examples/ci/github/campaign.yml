@@ -10,7 +10,8 @@ permissions:
   contents: read
 
 env:
-  SYSTEMS: raft
+  # Your system file, relative to the repository's root.
+  SYSTEMS: ./dtest.system.ts
   # Empty: the default workloads of each system.
   WORKLOADS: ''
   NEMESIS: all

@@ -10,12 +10,13 @@ permissions:
   contents: read
 
 env:
-  SYSTEM: raft
-  WORLD: auto # docker where an engine answers, as on GitHub's machines
+  # Your system file, relative to the repository's root.
+  SYSTEM: ./dtest.system.ts
+  WORLD: auto # docker for a system with an image or a Compose file, and otherwise local
   # Empty: register, or the first workload that the system supports.
   WORKLOAD: ''
-  # A single node has no partitions.
-  NEMESIS: partition,kill,pause
+  # Empty: the default faults of the system.
+  NEMESIS: ''
   TIME: 60s
 
 jobs:
@@ -36,8 +37,7 @@ jobs:
       - name: Run under faults
         run: |
           exec node_modules/.bin/dtest run ${WORKLOAD:+"$WORKLOAD"} --system "$SYSTEM" --world "$WORLD" --time "$TIME" \
-            --nemesis "$NEMESIS" --threshold 'errors<50%' \
-            --junit junit.xml --markdown summary.md --quiet
+            ${NEMESIS:+--nemesis "$NEMESIS"} --junit junit.xml --markdown summary.md --quiet
       - name: Keep the report and the history
         if: always()
         uses: actions/upload-artifact@v7

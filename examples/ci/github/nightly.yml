@@ -10,7 +10,8 @@ permissions:
   contents: read
 
 env:
-  SYSTEMS: raft,paxos
+  # Your system file, relative to the repository's root.
+  SYSTEMS: ./dtest.system.ts
   # For a system that cannot be simulated, use local or docker. A seed takes over a minute there, so run about 100.
   WORLD: sim
   # Empty: the default workloads of each system.

@@ -2,19 +2,18 @@
 image: node:26
 
 variables:
-  SYSTEM: raft
+  # Your system file, relative to the repository's root.
+  SYSTEM: ./dtest.system.ts
   WORLD: local
   # Empty: register, or the first workload that the system supports.
   WORKLOAD: ''
-  # A single node has no partitions.
-  NEMESIS: partition,kill,pause
+  # Empty: the default faults of the system.
+  NEMESIS: ''
   TIME: 60s
   # For a system that cannot be simulated, use local. A seed takes over a minute there, so run about 100.
   CAMPAIGN_WORLD: sim
   SEED_COUNT: '8000'
   TIME_LIMIT: 60m
-  # The system file that the job `performance` benchmarks, relative to the repository's root.
-  SYSTEM_FILE: dtest.system.ts
   BENCH_WORLD: local
   CLIENTS: '16'
   BENCH_TIME: 3s
@@ -46,7 +45,7 @@ workflow:
 correctness:
   extends: .dtest
   script:
-    - node_modules/.bin/dtest run ${WORKLOAD:+"$WORKLOAD"} --system "$SYSTEM" --world "$WORLD" --time "$TIME" --nemesis "$NEMESIS" --junit junit.xml --markdown summary.md --quiet
+    - node_modules/.bin/dtest run ${WORKLOAD:+"$WORKLOAD"} --system "$SYSTEM" --world "$WORLD" --time "$TIME" ${NEMESIS:+--nemesis "$NEMESIS"} --junit junit.xml --markdown summary.md --quiet
 
 # Four machines simulate a part of the seeds each.
 campaign:
@@ -89,9 +88,9 @@ performance:
     GIT_DEPTH: '0'
   script:
     - git worktree add --force base "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
-    - if [ -e "base/$SYSTEM_FILE" ]; then (cd base && npm ci); fi
+    - if [ -e "base/$SYSTEM" ]; then (cd base && npm ci); fi
     # The merge request that adds the system file has no baseline.
-    - baseline=(); if [ -e "base/$SYSTEM_FILE" ]; then baseline=("base/$SYSTEM_FILE" --fail-on "$FAIL_ON"); fi
+    - baseline=(); if [ -e "base/$SYSTEM" ]; then baseline=("base/$SYSTEM" --fail-on "$FAIL_ON"); fi
     - >-
-      node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world "$BENCH_WORLD" --keys 100
+      node_modules/.bin/dtest bench "${baseline[@]}" --system "$SYSTEM" --world "$BENCH_WORLD" --keys 100
       --concurrency "$CLIENTS" --time "$BENCH_TIME" --budget "$BUDGET" --junit junit.xml --markdown summary.md --quiet
