@@ -26,6 +26,11 @@ export interface NodeDefinition<State, Message> extends SimulatedSystemDefinitio
   readonly modules?: Readonly<Record<string, string | null>>;
   /** Set to `false` to skip the write and read through each node before a run. Default: `true`. */
   readonly baseline?: boolean;
+  /**
+   * Which unsynced names a power loss in `--world sim` can lose: with `posix`, any whose directory was
+   * not synced, and with `ext4`, only the latest ones. Default: `'posix'`.
+   */
+  readonly fileSystem?: 'ext4' | 'posix';
 }
 
 /**
@@ -40,6 +45,10 @@ export function defineNode<State = unknown, Message = unknown>(
     optional: {
       ...systemFields,
       baseline: shapes.boolean,
+      fileSystem: {
+        expected: "'ext4' or 'posix'",
+        matches: (value) => value === 'ext4' || value === 'posix',
+      },
       status: synchronous,
       modules: {
         expected: 'an object of paths, package names and nulls',

@@ -317,3 +317,38 @@ describe('the write-ahead log on a drive', () => {
     expect(contentsOf(disk)).toEqual({ a: [1, 2, 4] });
   });
 });
+
+describe('the names after a power loss', () => {
+  /** Creates two directories and then a file, and lists the states of all seeds. */
+  function listOutcomes(rules: 'ext4' | 'posix', sync: (disk: Drive) => void): string[] {
+    const outcomes = Array.from({ length: 60 }, (_, seed) => {
+      const disk = createDrive(rules);
+      for (const name of ['/a/', '/b/', '/a/x']) disk.create(name);
+      sync(disk);
+      disk.losePower(rngOf(seed));
+      return disk.names().toSorted().join(' ');
+    });
+    return [...new Set(outcomes)].sort();
+  }
+  const syncDirectories =
+    (...names: string[]) =>
+    (disk: Drive) => {
+      for (const name of names) disk.syncNames(name);
+    };
+  const syncFile = (disk: Drive) => disk.sync(disk.open('/a/x'));
+  const all = '/a/ /a/x /b/';
+
+  it('need a sync of their own directory and of its parent under POSIX', () => {
+    expect(listOutcomes('posix', syncDirectories('/', '/a/'))).toEqual([all]);
+    expect(listOutcomes('posix', syncDirectories('/', '/b/'))).toEqual([all, '/a/ /b/']);
+    expect(listOutcomes('posix', syncDirectories('/a/'))).toEqual(['', '/a/ /a/x', all, '/b/']);
+    expect(listOutcomes('posix', syncFile)).toContain('/a/ /b/');
+  });
+
+  it('are saved in order under ext4, up to the last that a sync concerns', () => {
+    expect(listOutcomes('ext4', syncDirectories())).toEqual(['', '/a/', all, '/a/ /b/']);
+    expect(listOutcomes('ext4', syncDirectories('/b/'))).toEqual([all, '/a/ /b/']);
+    expect(listOutcomes('ext4', syncDirectories('/a/'))).toEqual([all]);
+    expect(listOutcomes('ext4', syncFile)).toEqual([all]);
+  });
+});

@@ -1,9 +1,11 @@
 import type { Rng } from '../../core/math/rng.ts';
+import type { FileSystemRules } from '../../core/simulation/environment.ts';
 
 /**
  * A machine's simulated storage, which outlives its processes: the page cache and the durable
- * content. On power loss, each unsynced name and sector survives independently, as on a worst-case
- * file system.
+ * content. On power loss, each unsynced sector survives independently. So does each change of a name
+ * under the rules of POSIX, whereas ext4 saves those changes in order. A name with slashes is a path,
+ * and one that ends with a slash is a directory.
  */
 export interface Drive {
   names(): readonly string[];
@@ -11,7 +13,8 @@ export interface Drive {
   create(name: string): void;
   rename(from: string, to: string): void;
   remove(name: string): void;
-  syncNames(): void;
+  /** Syncs one directory, such as `/data/`. Default: that of the names without a slash. */
+  syncNames(directory?: string): void;
   read(name: string, fromOffset: number): Uint8Array;
   size(file: FileId): number;
   readAt(file: FileId, position: number, lengthBytes: number): Uint8Array;
@@ -51,20 +54,35 @@ interface Content {
   syncedBytes: number;
   /** After an unsynced truncation or overwrite, the durable content instead of that prefix. */
   durable: Uint8Array | null;
+  /** The last change of a name before the content was last modified. */
+  modifiedAfter?: NameChange | undefined;
 }
 
 type Names = Map<string, Content>;
 
+/** An atomic change of a directory, or of two. */
+interface NameChange {
+  readonly content: Content;
+  readonly names: readonly string[];
+  readonly apply: (names: Names) => void;
+}
+
 interface Files {
+  readonly isOrdered: boolean;
   cached: Names;
   durable: Names;
   /** Directory changes that are not durable yet. */
-  unsynced: ((names: Names) => void)[];
+  unsynced: NameChange[];
 }
 
 /** Creates a simulated disk with a page cache, whose unsynced data a power loss can drop. */
-export function createDrive(): Drive {
-  const files: Files = { cached: new Map(), durable: new Map(), unsynced: [] };
+export function createDrive(rules: FileSystemRules = 'posix'): Drive {
+  const isOrdered = rules === 'ext4';
+  const files: Files = { isOrdered, cached: new Map(), durable: new Map(), unsynced: [] };
+  const modify = ({ content }: FileId): Content => {
+    content.modifiedAfter = files.unsynced.at(-1);
+    return content;
+  };
   return {
     names: () => [...files.cached.keys()],
     has: (name) => files.cached.has(name),
@@ -72,12 +90,14 @@ export function createDrive(): Drive {
     create: (name) => create(files, name),
     rename: (from, to) => rename(files, from, to),
     remove(name) {
-      contentOf(files, name);
-      changeDirectory(files, (names) => names.delete(name));
+      const content = contentOf(files, name);
+      changeDirectory(files, { content, names: [name], apply: (names) => names.delete(name) });
     },
-    syncNames() {
-      files.durable = new Map(files.cached);
-      files.unsynced = [];
+    syncNames(directory = '') {
+      // In a journal, a directory's own creation comes before its sync.
+      const isRequired = (name: string): boolean =>
+        getParent(name) === directory || (isOrdered && name === directory);
+      saveChanges(files, ({ names }) => names.some(isRequired));
     },
     read(name, fromOffset) {
       const { cached: bytes, lengthBytes } = contentOf(files, name);
@@ -86,15 +106,18 @@ export function createDrive(): Drive {
     size: ({ content }) => content.lengthBytes,
     readAt: ({ content }, position, lengthBytes) =>
       content.cached.slice(position, Math.min(content.lengthBytes, position + lengthBytes)),
-    append: ({ content }, bytes) => append(content, bytes),
-    write: ({ content }, position, bytes) => write(content, position, bytes),
-    truncate({ content }, lengthBytes) {
+    append: (file, bytes) => append(modify(file), bytes),
+    write: (file, position, bytes) => write(modify(file), position, bytes),
+    truncate(file, lengthBytes) {
+      const content = modify(file);
       content.durable ??= content.cached.slice(0, content.syncedBytes);
       content.lengthBytes = Math.min(content.lengthBytes, lengthBytes);
     },
     sync({ content }) {
       content.syncedBytes = content.lengthBytes;
       content.durable = null;
+      if (isOrdered)
+        saveChanges(files, (each) => each.content === content || each === content.modifiedAfter);
     },
     failSync: ({ content }) => failSync(content),
     unsynced: () => describeUnsynced(files),
@@ -110,23 +133,49 @@ function contentOf({ cached }: Files, name: string): Content {
   return content;
 }
 
-function changeDirectory(files: Files, act: (names: Names) => void): void {
-  act(files.cached);
-  files.unsynced.push(act);
+/** Returns the directory of a name, with its slash. */
+function getParent(name: string): string {
+  return name.slice(0, name.slice(0, -1).lastIndexOf('/') + 1);
+}
+
+function changeDirectory(files: Files, change: NameChange): void {
+  change.apply(files.cached);
+  files.unsynced.push(change);
+}
+
+/** Makes some changes durable, with the earlier ones of their names, or with all earlier ones in a journal. */
+function saveChanges(files: Files, isRequired: (change: NameChange) => boolean): void {
+  const saved: NameChange[] = [];
+  const left: NameChange[] = [];
+  const savedNames = new Set<string>();
+  for (const change of files.unsynced.toReversed()) {
+    const isNeeded = files.isOrdered
+      ? saved.length > 0
+      : change.names.some((name) => savedNames.has(name));
+    if (isNeeded || isRequired(change)) {
+      saved.push(change);
+      for (const name of change.names) savedNames.add(name);
+    } else {
+      left.push(change);
+    }
+  }
+  for (const { apply } of saved.reverse()) apply(files.durable);
+  files.unsynced = left.reverse();
 }
 
 function create(files: Files, name: string): void {
   if (files.cached.has(name)) throw new Error(`expected no file ${name} yet, got one`);
   const content = durableContent(new Uint8Array(0));
-  changeDirectory(files, (names) => names.set(name, content));
+  changeDirectory(files, { content, names: [name], apply: (names) => names.set(name, content) });
 }
 
 function rename(files: Files, from: string, to: string): void {
   const content = contentOf(files, from);
-  changeDirectory(files, (names) => {
+  const apply = (names: Names): void => {
     names.delete(from);
     names.set(to, content);
-  });
+  };
+  changeDirectory(files, { content, names: [from, to], apply });
 }
 
 function describeUnsynced({ cached, durable }: Files): readonly string[] {
@@ -141,7 +190,15 @@ function describeUnsynced({ cached, durable }: Files): readonly string[] {
 
 function losePower(files: Files, rng: Rng): void {
   const names: Names = new Map(files.durable);
-  for (const act of files.unsynced) if (rng.float() < powerLossOdds.keptName) act(names);
+  const { isOrdered, unsynced } = files;
+  const kept = isOrdered
+    ? unsynced.slice(0, rng.int(0, unsynced.length))
+    : unsynced.filter(() => rng.float() < powerLossOdds.keptName);
+  for (const { apply } of kept) apply(names);
+  // A directory that is lost takes its entries with it.
+  const isReachable = (name: string): boolean =>
+    name === '' || name === '/' || (names.has(name) && isReachable(getParent(name)));
+  for (const name of names.keys()) if (!isReachable(name)) names.delete(name);
   for (const [name, content] of names)
     names.set(name, durableContent(survivingBytes(content, rng)));
   Object.assign(files, { cached: names, durable: new Map(names), unsynced: [] });

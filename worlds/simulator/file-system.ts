@@ -43,14 +43,12 @@ const directoryFacts: FileFacts = { size: 4096, isDirectory: true };
 export function createFileSystem(options: FileSystemOptions): SystemCalls {
   const { drive, onFileChange } = options;
   const listBelow = (path: string): string[] => {
-    const prefix = path === '/' ? path : `${path}/`;
+    const prefix = toDirectoryName(path);
     return drive
       .names()
       .flatMap((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : []));
   };
-  // A file can outlive a power failure without the entry of its directory.
-  const isDirectory = (path: string): boolean =>
-    path === '/' || (!drive.has(path) && listBelow(path).length > 0);
+  const isDirectory = (path: string): boolean => path === '/' || drive.has(`${path}/`);
   const assertDirectory = (path: string, of: string): void => {
     if (isDirectory(path)) return;
     const isBelowFile = drive.names().some((name) => `${path}/`.startsWith(`${name}/`));
@@ -108,13 +106,17 @@ export function createFileSystem(options: FileSystemOptions): SystemCalls {
   };
 }
 
+function toDirectoryName(path: string): string {
+  return path === '/' ? path : `${path}/`;
+}
+
 function openDirectory({ drive }: FileSystemOptions, path: string): OpenFile {
   const reject = (): never => fail('EISDIR', path);
   return {
     read: reject,
     write: reject,
     truncate: reject,
-    sync: () => drive.syncNames(),
+    sync: () => drive.syncNames(toDirectoryName(path)),
     stat: () => directoryFacts,
   };
 }

@@ -1,5 +1,5 @@
 import type { PowerMoment, Thrown } from '../../core/cluster/cluster.ts';
-import type { SimulatedEnvironment } from '../../core/simulation/environment.ts';
+import type { FileSystemRules, SimulatedEnvironment } from '../../core/simulation/environment.ts';
 import type { CoveragePoint } from '../../core/protocol/coverage-point.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Protocol } from '../../core/protocol/protocol.ts';
@@ -19,6 +19,7 @@ export interface MachineOptions {
   readonly nodes: readonly NodeId[];
   readonly simulation: Simulation;
   readonly conditions: SimulatedEnvironment;
+  readonly fileSystem?: FileSystemRules | undefined;
   readonly protocol: Protocol<unknown, unknown>;
   readonly settings: Settings;
   readonly rng: Rng;

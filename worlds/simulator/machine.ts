@@ -55,7 +55,7 @@ export function createMachine(options: MachineOptions): Machine {
   const failures = rng.split('failing power');
   const state: MachineState = {
     options,
-    drive: createDrive(),
+    drive: createDrive(options.fileSystem),
     health: { fault: healthyDisk, failedCalls: 0, slowCalls: 0 },
     log: [],
     process: null,

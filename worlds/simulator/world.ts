@@ -18,7 +18,7 @@ import { type InvariantWatch, watchInvariants } from './invariant-watch.ts';
 import { createCoverageRecorder } from './coverage-recorder.ts';
 import { createNetworkControl } from './network-control.ts';
 import { startLinuxCluster } from './linux/cluster.ts';
-import { getRoleInfo } from '../../core/protocol/protocol.ts';
+import { type Protocol, getRoleInfo } from '../../core/protocol/protocol.ts';
 import type { CodeCoverage } from '../../core/simulation/code-coverage.ts';
 import { createGuests } from './guests.ts';
 import { CoverageCollector } from './go/coverage.ts';
@@ -72,6 +72,14 @@ function chooseCodec(time: Simulation, { system, seed = 0 }: WorldOptions): Mess
   return canShare ? sharingCodec : createCopyingCodec();
 }
 
+function createProtocol({ system, settings }: WorldOptions): Protocol<unknown, unknown> {
+  const protocol = system.simulation?.createProtocol?.(settings);
+  if (protocol !== undefined) return protocol;
+  throw new Error(
+    `the system "${system.name}" is a program of others, which cannot be simulated; use --world docker or local`,
+  );
+}
+
 async function start(
   time: Simulation,
   reached: Set<string>,
@@ -79,12 +87,7 @@ async function start(
   onThrow?: (thrown: Thrown) => void,
 ): Promise<Cluster & Quiescence & Ambushable> {
   const { system, nodes, settings, seed = 0, conditions = defaultEnvironment } = options;
-  const protocol = system.simulation?.createProtocol?.(settings);
-  if (protocol === undefined) {
-    throw new Error(
-      `the system "${system.name}" is a program of others, which cannot be simulated; use --world docker or local`,
-    );
-  }
+  const protocol = createProtocol(options);
   const rng = rngOf(seed, 'simulator');
   const network = createLinks(time, conditions.network, rng.split('links'));
   const machines = new Map<NodeId, Machine>();
@@ -115,6 +118,7 @@ async function start(
       nodes,
       simulation: time,
       conditions,
+      fileSystem: system.launch.fileSystem,
       protocol: behavior.observe(protocol),
       settings,
       rng: rng.split(id),

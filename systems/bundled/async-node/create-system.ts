@@ -25,7 +25,7 @@ export async function createNodeSystem(
   definition: NodeDefinition<unknown, unknown>,
   path: string,
 ): Promise<System> {
-  const { name, modules, baseline = true } = defineNode(definition);
+  const { name, modules, baseline = true, fileSystem } = defineNode(definition);
   const [realm, program] = await Promise.all([
     bundleNode(fileURLToPath(realmUrl)),
     bundleNode(path, modules),
@@ -47,7 +47,7 @@ export async function createNodeSystem(
     files: toFiles(program, path),
   });
   const traits = { ...system.traits, needsBaseline: baseline, baselineAdvice, mayIgnoreKeys: true };
-  return { ...system, traits };
+  return { ...system, traits, launch: { ...system.launch, fileSystem } };
 }
 
 function toFiles({ code, map }: BundleSource, path: string): Readonly<Record<string, string>> {

@@ -239,6 +239,18 @@ describe('a power failure', () => {
     return [...contents].sort();
   }
 
+  it('can undo a rename if only another directory was synced', async () => {
+    const syncOther: Probe<string[]> = ({ syncFs: fs }) => {
+      fs.mkdirSync('other');
+      fs.writeFileSync('data', 'old', { flush: true });
+      fs.fsyncSync(fs.openSync('/', 'r'));
+      fs.writeFileSync('next', 'new', { flush: true });
+      fs.renameSync('next', 'data');
+      fs.fsyncSync(fs.openSync('other', 'r'));
+    };
+    expect(await listSurvivors(syncOther, [])).toEqual(['new', 'old']);
+  });
+
   it('can come between two synchronous calls, after which the program has no effect', async () => {
     await simulateProbes(async ({ cluster, n1, n2, sleep }) => {
       await n2.ask(({ env, memory }) =>
