@@ -3,7 +3,7 @@
 // procedure of its own.
 import type { WorldName } from '../core/cluster/cluster.ts';
 import type { RawExchange } from '../core/history/event.ts';
-import type { Plan, PlannedFault, Results } from '../core/run/run.ts';
+import type { Plan, PlannedFault } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { RecordEntry } from '../core/verdict/obligations.ts';
@@ -33,11 +33,6 @@ export interface Procedure {
   readonly planner?: Planner;
   /** Present if `dtest try` tests it by a run without faults. */
   readonly trial?: Trial;
-  /**
-   * Present if `--time` does not bound its runs, so that a campaign must stop them. Returns whether nothing is
-   * lost if such a stopped run is discarded.
-   */
-  readonly mayDiscard?: (results: Results) => boolean;
 }
 
 export interface JudgeContext {
@@ -47,6 +42,8 @@ export interface JudgeContext {
   readonly checker: Checker;
   /** Executes a plan on a new cluster, and saves nothing. It ends early if `signal` aborts. */
   readonly repeat: (plan: Plan) => Promise<Execution>;
+  /** Called with something that looks wrong, before the runs that confirm it, which may take minutes. */
+  readonly onSuspicion: (summary: string) => void;
   readonly signal: AbortSignal | undefined;
 }
 

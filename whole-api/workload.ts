@@ -1,7 +1,7 @@
 import { apiOps } from '../core/api/description.ts';
 import type { ProceduralWorkload } from '../runner/procedure.ts';
 import { none } from '../workloads/generators/combinators.ts';
-import { hasSeenNothing, judge } from './judge/examine.ts';
+import { judge } from './judge/examine.ts';
 import { perform } from './perform/phases.ts';
 import { planner } from './plan.ts';
 import { trial } from './trial.ts';
@@ -22,7 +22,6 @@ export const api: ProceduralWorkload = {
     // The requests depend on the answers, so the plan's script or its seed stands for them.
     createExplicitPlan: ({ plan }) => ({ plan, losses: [] }),
     trial,
-    mayDiscard: hasSeenNothing,
   },
   hasCustomGenerator: true,
   generator: () => none,

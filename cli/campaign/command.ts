@@ -20,7 +20,7 @@ export default class Campaign extends TestCommand {
     'What a seed chooses (see --swarm) replaces the default of a flag. If seeds do not choose the load, the default of --rate is 17.',
     'A bug that `dtest remember` has written to dtest-bugs/ is reported, but does not fail the campaign. Once it is fixed, its plan runs first as a regression test.',
     'Exit codes: 0 no failure or only known bugs, 1 a bug is new, has returned or has become more frequent, 2 unknown (such as after a hang, an unrepeated failure or Ctrl-C), 254 invalid arguments, 255 harness error.',
-    'Ctrl-C stops the campaign once its failures are saved, and gives up simulated runs that need more than a few seconds. --resume continues it.',
+    'Ctrl-C stops the campaign within a few seconds. A failure that it has not repeated by then is listed as unconfirmed. --resume continues it.',
   ].join('\n\n');
 
   static override readonly examples = [
@@ -80,7 +80,6 @@ export default class Campaign extends TestCommand {
         quiet: isQuiet,
         describe: describeCampaign,
         waiting: waitingText,
-        ending: 'ending early, once any failures are saved; press Ctrl-C again to stop at once',
       },
       ({ onProgress, ...progress }) => {
         const update = collectChanges((state) => onProgress?.(state));

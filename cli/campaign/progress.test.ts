@@ -10,6 +10,7 @@ const step = {
   done: 3,
   total: 9,
   outcomes: { valid: 3, invalid: 0, crashed: 0, unknown: 0 },
+  unconfirmed: 0,
   seedsPerSecond: 0,
   workers: [],
 } as const;
@@ -22,9 +23,15 @@ it.each([
     [createTask('running', 2), createTask('running', 5)],
     '3/9 runs · all valid · running seed 2 of rw on shelf, and 1 more',
   ],
-  [[createTask('repeating', 4)], '3/9 runs · 1 failed once · repeating seed 4 of rw on shelf'],
-])('names the oldest task, and counts a failure that is being repeated (%#)', (tasks, text) => {
+])('names the oldest task (%#)', (tasks, text) => {
   expect(describeCampaign({ step, tasks })).toBe(text);
+});
+
+it('counts a failure as unconfirmed while it is being repeated', () => {
+  const state = { step: { ...step, unconfirmed: 1 }, tasks: [createTask('repeating', 4)] };
+  expect(describeCampaign(state)).toBe(
+    '3/9 runs · 1 unconfirmed · repeating seed 4 of rw on shelf',
+  );
 });
 
 it('names the first seed before any has finished', () => {

@@ -53,7 +53,7 @@ export function describeCampaign({ step, tasks }: CampaignState): string {
     parts.push(`${digits(seedsPerSecond)}/s`, `${formatRoughDuration(leftMs)} left`);
   }
   if (workers.length > 0) parts.push(plural(workers.length, 'worker'));
-  parts.push(countFailures(step, tasks) || 'all valid', work ?? `finished ${nameRun(step)}`);
+  parts.push(countFailures(step) || 'all valid', work ?? `finished ${nameRun(step)}`);
   return parts.join(' · ');
 }
 
@@ -71,11 +71,11 @@ function nameRun({ seed, workload, system }: Omit<CampaignTask, 'action'>): stri
 }
 
 /** A failure is among the outcomes only after its seed has repeated it. */
-function countFailures({ outcomes }: Simulating, tasks: readonly CampaignTask[]): string {
+function countFailures({ outcomes, unconfirmed }: Simulating): string {
   const counts = {
     invalid: outcomes.invalid,
     crashed: outcomes.crashed,
-    'failed once': tasks.filter(({ action }) => action === 'repeating').length,
+    unconfirmed,
     unknown: outcomes.unknown,
   };
   const bad = Object.entries(counts).filter(([, runs]) => runs > 0);

@@ -12,12 +12,14 @@ import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { RegressionLine } from './bugs/regressions.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import type { ResultLine } from './result-line.ts';
+import type { UnconfirmedLine } from './unconfirmed.ts';
 import { detectKind, isFile, rejectOtherKind, resultKinds } from '../../results/kinds.ts';
 import { isLink, truncateInside } from '../../core/host/files.ts';
 import { readCampaignPlan, toRegressionLine, toResultLine } from './read-campaign.ts';
 
 export const campaignFile = resultKinds.campaign.marker;
 export const resultsFile = 'results.jsonl';
+export const unconfirmedFile = 'unconfirmed.jsonl';
 export const savedFile = 'saved.jsonl';
 export const regressionsFile = 'regressions.jsonl';
 
@@ -43,6 +45,7 @@ export interface SavedCampaign {
   readonly path: string;
   readonly plan: CampaignPlan;
   readonly lines: Iterable<ResultLine>;
+  readonly unconfirmed: Iterable<UnconfirmedLine>;
   readonly saved: Iterable<SavedLine>;
   readonly regressions: Iterable<RegressionLine>;
 }
@@ -55,9 +58,10 @@ export async function openCampaign(store: string, text: string): Promise<SavedCa
   const path = await findCampaign(store, text);
   const plan = await readCampaignPlan(path);
   const results = join(path, resultsFile);
+  const unconfirmed = join(path, unconfirmedFile);
   const saved = join(path, savedFile);
   const regressions = join(path, regressionsFile);
-  for (const file of [results, saved, regressions]) {
+  for (const file of [results, unconfirmed, saved, regressions]) {
     if (isLink(file)) throw new UsageError(`expected a file at ${file}, got a symbolic link`);
     await truncateTornLine(file);
   }
@@ -65,6 +69,7 @@ export async function openCampaign(store: string, text: string): Promise<SavedCa
     path,
     plan,
     lines: readJsonLines(results, toResultLine),
+    unconfirmed: readJsonLines(unconfirmed, toResultLine),
     saved: readJsonLines(saved, (line) => line as SavedLine),
     regressions: readJsonLines(regressions, toRegressionLine),
   };

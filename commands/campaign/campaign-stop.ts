@@ -29,6 +29,10 @@ export interface CampaignStop extends Disposable {
   readonly signal: AbortSignal;
   /** A run that `isKnown` shows only known bugs, and is no failure. */
   consider(line: ResultLine, isKnown?: boolean): void;
+  /** Stops the campaign for an error after which no further seed can run. */
+  readonly fail: (error: unknown) => void;
+  /** The errors that `fail` has received. */
+  readonly errors: readonly unknown[];
   why(): Ending;
 }
 
@@ -46,6 +50,7 @@ export function createCampaignStop(
   let failed = 0;
   let hasConclusiveRun = false;
   let hasMistake = false;
+  const errors: unknown[] = [];
   return {
     signal: AbortSignal.any([enough.signal, late.signal, ...(interrupted ? [interrupted] : [])]),
     consider({ outcome, concernsSystemFile }, isKnown = false) {
@@ -55,7 +60,13 @@ export function createCampaignStop(
       if (!isKnown && (outcome === 'invalid' || outcome === 'crashed')) failed++;
       if (failures !== null && failed >= failures) enough.abort();
     },
+    errors,
+    fail(error) {
+      errors.push(error);
+      enough.abort();
+    },
     why() {
+      if (errors.length > 0) return { endedEarly: 'ended by an error', reachedTimeLimit: false };
       if (interrupted?.aborted === true) {
         const endedEarly = findTermination(interrupted)?.message ?? 'ended early by the user';
         return { endedEarly, reachedTimeLimit: false };

@@ -13,8 +13,8 @@ export interface CampaignOptions extends Given<typeof campaignOptions>, Campaign
 
 /**
  * Runs many seeds for each combination of system, workload and faults, and groups the failures into
- * bugs. If aborted, it saves its failures and finishes the runs in progress, except simulated ones that
- * need more than a few seconds; `resume` continues from there. Rejects on an invalid option or a harness error, but not when runs fail.
+ * bugs. If aborted, it abandons the work that needs more than a few seconds, and lists the failures that it has not
+ * repeated as `unconfirmed`; `resume` continues from there. Rejects on an invalid option, or on a harness error unless a run has failed.
  */
 export async function campaign(call: CampaignOptions = {}): Promise<CampaignSummary> {
   return runCampaign(call, {});

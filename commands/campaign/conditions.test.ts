@@ -116,15 +116,16 @@ const withoutEvidence: Readonly<Record<string, readonly [Digest[], string, strin
   'most-runs-conclusive': [[passed, weak, weak], 'unknown', '2 of 3 runs were inconclusive'],
 };
 
-// bugs/bugs.test.ts has the cases that need a bug file.
-const ofBugFiles = [
+// bugs/bugs.test.ts has the cases that need a bug file, and the first has its own test below.
+const testedElsewhere = [
+  'no-failure-unconfirmed',
   'no-known-bug-grew',
   'every-bug-has-a-system',
   'fixed-bugs-were-tried',
   'some-run-escaped-known-bugs',
 ];
 
-it.each(campaignConditions.filter(({ id }) => !ofBugFiles.includes(id)))(
+it.each(campaignConditions.filter(({ id }) => !testedElsewhere.includes(id)))(
   'a campaign is not valid without $id',
   async ({ id }) => {
     const [digests, valid, reason] = withoutEvidence[id]!;
@@ -133,6 +134,25 @@ it.each(campaignConditions.filter(({ id }) => !ofBugFiles.includes(id)))(
     const summary = await merge({ folders: [await save(digests, { combinations })], store });
     expectInEveryOutput(summary, valid);
     expect(summary.reason).toContain(reason);
+  },
+);
+
+it.each([
+  [1, 'valid', []],
+  [2, 'unknown', ['key 4 was stale']],
+])(
+  'a campaign at its time limit, whose seed %i had failed once, is %s',
+  async (seed, valid, listed) => {
+    const shard = await save([passed], {}, { done: 1, reachedTimeLimit: true });
+    const line = { ...failed, reason: 'key 4 was stale', combination: 0, seed, wallMs: 0 };
+    writeFileSync(join(shard, 'unconfirmed.jsonl'), `${JSON.stringify(line)}\n`);
+    const summary = await merge({ folders: [shard], store });
+    expectInEveryOutput(summary, valid);
+    const examples = (summary.unconfirmed ?? []).flatMap((group) => group.examples);
+    expect(examples.map(({ reason }) => reason)).toEqual(listed);
+    const page = readFileSync(join(summary.path, 'summary.html'), 'utf8');
+    for (const output of [page, renderCampaignJunit(summary)])
+      for (const reason of listed) expect(output).toContain(reason);
   },
 );
 

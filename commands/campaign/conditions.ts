@@ -31,6 +31,7 @@ export interface CampaignFacts extends Pick<
   | 'unappliedFiles'
   | 'failures'
   | 'unknowns'
+  | 'unconfirmed'
   | 'obligations'
   | 'shard'
 > {
@@ -66,6 +67,13 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
       );
     },
   },
+  requireEvidence('no-failure-unconfirmed', ({ unconfirmed = [] }) => {
+    const example = unconfirmed[0]?.examples[0];
+    if (example === undefined) return [];
+    const runs = unconfirmed.reduce((sum, group) => sum + group.count, 0);
+    const where = `${runs === 1 ? '' : 'such as '}in seed ${example.seed}`;
+    return [`${plural(runs, 'unconfirmed failure')}, ${where}: ${example.reason}`];
+  }),
   requireEvidence('every-bug-has-a-system', ({ unappliedFiles = [] }) =>
     unappliedFiles
       .filter(({ isOrphan }) => isOrphan === true)

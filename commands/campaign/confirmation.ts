@@ -14,9 +14,15 @@ export interface Candidate {
   readonly line: ResultLine;
   /** Whether the campaign has by now counted each bug of the run. */
   readonly isCounted: () => boolean;
-  readonly repeat: () => Promise<Confirmation>;
+  /** Resolves with undefined if the campaign ends first. The failure then stays unconfirmed. */
+  readonly repeat: () => Promise<Confirmation | undefined>;
   /** Receives the final digest, and must count it before it returns. */
   readonly accept: (confirmation: Confirmation) => void;
+}
+
+/** Whether it is the failure of a simulated program, which its thread has not repeated. */
+export function needsRepetition({ outcome, firstRun }: Digest): boolean {
+  return outcome === 'invalid' && firstRun !== undefined;
 }
 
 /** Passes the results of a campaign on, and holds back a new bug until it has been repeated. */
@@ -38,7 +44,7 @@ export class ConfirmationQueue {
   /** Returns a promise only if the result has to wait for a repetition, so that any other error is thrown at once. */
   add(candidate: Candidate): Promise<void> | undefined {
     const { digest, isCounted, repeat, accept } = candidate;
-    if (digest.outcome !== 'invalid' || digest.firstRun === undefined) {
+    if (!needsRepetition(digest)) {
       accept({ digest });
       return undefined;
     }
@@ -47,7 +53,10 @@ export class ConfirmationQueue {
       return undefined;
     }
     const earlier = this.#latest.get(digest.kind) ?? Promise.resolve();
-    const accepted = earlier.then(async () => accept(isCounted() ? { digest } : await repeat()));
+    const accepted = earlier.then(async () => {
+      const confirmation = isCounted() ? { digest } : await repeat();
+      if (confirmation !== undefined) accept(confirmation);
+    });
     // `finished` reports the error, also if the caller does not wait.
     accepted.catch(() => undefined);
     this.#latest.set(digest.kind, accepted);

@@ -229,6 +229,12 @@ export function createNondeterminismDigest(failure: Digest, divergence: string):
   return { ...metrics, outcome: 'unknown', gap: 'unrepeated-failure', kind, reason };
 }
 
+/** Summarizes an unfinished run in which something looks wrong. */
+export function createSuspicionDigest(summary: string): Digest {
+  const reason = truncateReason(summary);
+  return { outcome: 'unknown', kind: classifyReason(summary), reason, ...emptyMetrics };
+}
+
 /** Summarizes a run that exceeded its deadline. */
 export function createTimeoutDigest(deadlineMs: number): Digest {
   const reason = `the run did not end within ${deadlineMs / 1000} s of CPU time`;

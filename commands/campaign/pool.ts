@@ -1,23 +1,32 @@
 // The runs of a campaign on this machine, each reduced to its digest.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { PoolSize } from '../shared/executor/paying-threads.ts';
 import { entryUrl } from '../../core/entry-point.ts';
-import type { Plan } from '../../core/run/run.ts';
+import type { Plan, Results } from '../../core/run/run.ts';
 import type { RunCut, ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { Annotation, CampaignTasks, Confirmation, SaveOptions, SaveResult } from './thread.ts';
 import {
   type Digest,
   createDigest,
   createHarnessErrorDigest,
+  createSuspicionDigest,
   createTimeoutDigest,
 } from './digest.ts';
-import { type TaskFailure, describeTaskFailure, runAll } from '../shared/executor/executor.ts';
+import {
+  type ExecutorOptions,
+  type TaskFailure,
+  describeTaskFailure,
+  runAll,
+} from '../shared/executor/executor.ts';
 import { createThreadExecutor } from '../shared/executor/thread-executor.ts';
 import { createClusterExecutor } from '../shared/executor/cluster-executor.ts';
 import { classifyFailure } from '../../diagnosis/failure-kind.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { loadWorld } from '../../plan/worlds/worlds.ts';
-import { executeRun } from '../shared/runs/saved-run.ts';
+import { type ExecutedRun, executeRun } from '../shared/runs/saved-run.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 
 /** Saving repeats a run that may have come close to its limit, and also writes its reports. */
 const saveFactor = 3;
@@ -27,13 +36,15 @@ export interface SimulationJob {
 }
 
 export interface SimulateAllOptions<Job> {
-  /** On abort, no more runs are started and those in progress finish. */
+  /** On abort, no more runs are started. */
   readonly signal?: AbortSignal;
   /**
    * Called for each run in order of completion. `wallMs` is its wall-clock duration. If it returns a
    * promise, a local pool waits for that before it starts another run in its place.
    */
   readonly onResult: (job: Job, digest: Digest, wallMs: number) => unknown;
+  /** Called with a failure or a suspicion that its run has yet to confirm. An abandoned run has no other result. */
+  readonly onUnconfirmed?: (job: Job, digest: Digest) => void;
 }
 
 /** A pool that executes runs until it is disposed. */
@@ -49,8 +60,12 @@ export interface RunPool extends AsyncDisposable {
   ): Promise<void>;
   /** Reruns a plan and saves all its files, as `dtest run` would. */
   save(plan: Plan, options: SaveOptions): Promise<SaveResult>;
-  /** Repeats the failure of a simulated program and, with `save`, saves that run. */
-  confirm?(plan: Plan, digest: Digest, save: SaveOptions | undefined): Promise<Confirmation>;
+  /** Repeats the failure of a simulated program and, with `save`, saves that run. Resolves with undefined if it is abandoned. */
+  confirm?(
+    plan: Plan,
+    digest: Digest,
+    save: SaveOptions | undefined,
+  ): Promise<Confirmation | undefined>;
   /** Returns how many runs it executes at once by now. */
   readonly countWorkers: () => number;
   /** Present if the runs are simulated. */
@@ -72,34 +87,36 @@ export function createUnsaved(problem: string): SaveResult {
 
 /**
  * Creates a pool of worker threads that simulate and check runs. Soon after `interrupted` has aborted, it
- * gives up its runs and its optional saves, which then have no result.
+ * abandons all its work.
  */
 export function createSimulatorPool(size: PoolSize, interrupted?: AbortSignal): RunPool {
   const executor = createThreadExecutor<CampaignTasks>(
     (options) => new Worker(entryUrl('commands/campaign/thread.ts'), options),
     { size, interrupted },
   );
-  const saving = { budgetFactor: saveFactor, isEssential: true };
+  const saving = { budgetFactor: saveFactor };
   return {
     countWorkers: executor.countWorkers,
-    simulateAll: (jobs, { signal, onResult }) =>
-      runAll(executor, jobs, signal, async (job, result) => {
-        if (result.kind === 'abandoned') return;
-        await onResult(
-          job,
-          result.kind === 'done' ? result.value : toDigest(result),
-          result.wallMs,
-        );
+    simulateAll: (jobs, { signal, onResult, onUnconfirmed }) =>
+      runAll(executor, jobs, {
+        stop: signal,
+        onInterim: (job, digest) => onUnconfirmed?.(job, digest),
+        async onResult(job, result) {
+          if (result.kind === 'abandoned') return;
+          const digest = result.kind === 'done' ? result.value : toDigest(result);
+          await onResult(job, digest, result.wallMs);
+        },
       }),
     async confirm(plan, digest, save) {
       const result = await executor.call('confirm', plan, { digest, save }, saving);
+      if (result.kind === 'abandoned') return undefined;
       return result.kind === 'done' ? result.value : { digest: toDigest(result) };
     },
     async save(plan, options) {
-      const isEssential = options.isOptional !== true;
-      const result = await executor.call('save', plan, options, { ...saving, isEssential });
+      const result = await executor.call('save', plan, options, saving);
       if (result.kind === 'done') return result.value;
-      if (result.kind === 'abandoned') return { path: null, failure: null, problems: [] };
+      if (result.kind === 'abandoned')
+        return createUnsaved('the campaign ended before this run was saved');
       return createUnsaved(`a run could not be saved: ${describeTaskFailure(result)}`);
     },
     experiments: {
@@ -110,6 +127,7 @@ export function createSimulatorPool(size: PoolSize, interrupted?: AbortSignal): 
       async annotate(plan, annotation) {
         const result = await executor.call('annotate', plan, annotation, saving);
         if (result.kind === 'done') return result.value;
+        if (result.kind === 'abandoned') return [describeMissingReports(annotation.path)];
         return [`its reports could not be written: ${describeTaskFailure(result)}`];
       },
     },
@@ -117,45 +135,72 @@ export function createSimulatorPool(size: PoolSize, interrupted?: AbortSignal): 
   };
 }
 
-interface ClusterPoolOptions {
+interface ClusterPoolOptions extends ExecutorOptions {
   readonly workers: number;
   readonly store: string;
   /** The campaign's directory. */
   readonly campaign: string;
 }
 
-/** Creates a pool that runs plans on real clusters. A run is removed unless `onResult` calls `save`. */
-export function createClusterPool({ workers, store, campaign }: ClusterPoolOptions): RunPool {
-  const executor = createClusterExecutor({
+interface ClusterRun extends Omit<SaveResult, 'path'> {
+  readonly digest: Digest;
+  /** Whether anything in it looks wrong. */
+  readonly isSuspect: boolean;
+}
+
+/**
+ * Creates a pool that runs plans on real clusters. A run is removed unless `onResult` calls `save`. When
+ * `interrupted` aborts, the runs in progress are ended and checked, and only a suspect one has a result.
+ */
+export function createClusterPool(options: ClusterPoolOptions): RunPool {
+  const { workers, store, campaign, interrupted } = options;
+  const isInterrupted = (): boolean => interrupted?.aborted === true;
+  const executor = createClusterExecutor<ExecutedRun, ClusterRun>({
     workers,
-    async prepare(plan) {
+    interrupted,
+    async prepare(plan, report) {
       const [parts, world] = await Promise.all([loadParts(plan), loadWorld(plan.world)]);
-      return { parts, world, store, facts: { campaign }, dropsValid: true };
+      return {
+        parts,
+        world,
+        store,
+        facts: { campaign },
+        needsReports: ({ valid, findings }) =>
+          !isInterrupted() && (valid !== 'valid' || findings !== undefined),
+        onSuspicion: (summary) =>
+          report({ ...unfinishedRun, digest: createSuspicionDigest(summary) }),
+      };
     },
     record: executeRun,
-    reduce: (_plan, { run, problems }) => ({
-      digest: createDigest({ ...run, virtualNs: 0, events: 0 }, null),
-      failure: classifyFailure(run.results.verdict)?.signature ?? null,
-      problems,
-    }),
+    reduce(_plan, { run, problems }) {
+      const lacksReports = isInterrupted() && !existsSync(join(run.path, 'report.html'));
+      return {
+        digest: createDigest({ ...run, virtualNs: 0, events: 0 }, null),
+        failure: classifyFailure(run.results.verdict)?.signature ?? null,
+        problems: lacksReports ? [...problems, describeMissingReports(run.path)] : problems,
+        isSuspect: isSuspect(run.results),
+      };
+    },
   });
   /** The runs whose `onResult` has not yet returned. */
   const offered = new Map<Plan, SaveResult>();
   return {
     countWorkers: executor.countWorkers,
-    simulateAll: (jobs, { signal, onResult }) =>
-      runAll(executor, jobs, signal, async (job, result) => {
-        const { path = null, wallMs } = result;
-        if (result.kind !== 'abandoned') {
-          const { digest, ...saved } =
-            result.kind === 'done'
-              ? result.value
-              : { digest: toDigest(result), failure: null, problems: [] };
-          offered.set(job.plan, { ...saved, path });
-          await onResult(job, digest, wallMs);
-          offered.delete(job.plan);
-        }
-        if (path !== null) await executor.release(path);
+    simulateAll: (jobs, { signal, onResult, onUnconfirmed }) =>
+      runAll(executor, jobs, {
+        stop: signal,
+        onInterim: (job, { digest }) => onUnconfirmed?.(job, digest),
+        async onResult(job, result) {
+          const { path = null, wallMs } = result;
+          const run =
+            result.kind === 'done' ? result.value : { ...unfinishedRun, digest: toDigest(result) };
+          if (result.kind !== 'abandoned' && (run.isSuspect || !isInterrupted())) {
+            offered.set(job.plan, { failure: run.failure, problems: run.problems, path });
+            await onResult(job, run.digest, wallMs);
+            offered.delete(job.plan);
+          }
+          if (path !== null) await executor.release(path);
+        },
       }),
     save(plan) {
       const saved = offered.get(plan) ?? createUnsaved('a run could not be saved');
@@ -164,6 +209,21 @@ export function createClusterPool({ workers, store, campaign }: ClusterPoolOptio
     },
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
+}
+
+const unfinishedRun = { failure: null, problems: [], isSuspect: false } as const;
+
+/** A run that was cut short always has incomplete checks, which say nothing about the system. */
+function isSuspect({ valid, verdict, findings = [] }: Results): boolean {
+  return (
+    valid === 'invalid' ||
+    verdict.parts?.some(({ details }) => details?.isUnconfirmed === true) === true ||
+    findings.some(({ kind, status }) => kind !== 'incomplete-check' && status !== 'excused')
+  );
+}
+
+function describeMissingReports(path: string): string {
+  return `the campaign ended before its reports were written; dtest report ${shellQuote(path)} writes them`;
 }
 
 function toDigest(failure: TaskFailure): Digest {

@@ -166,7 +166,7 @@ async function createCampaign(
   return { plan, path, planners, seeds, shard, earlier, heading, notes };
 }
 
-const noResults = { lines: [], saved: [], regressions: [] };
+const noResults = { lines: [], unconfirmed: [], saved: [], regressions: [] };
 
 function createHeader(): Omit<CampaignPlan, 'command' | 'seeds' | 'combinations'> {
   return {

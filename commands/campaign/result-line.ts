@@ -9,6 +9,14 @@ export interface ResultLine extends Digest {
   readonly wallMs: number;
 }
 
+/** Creates the line of a run, without what only the current process needs. */
+export function createResultLine(
+  { combination, seed, wallMs }: Pick<ResultLine, 'combination' | 'seed' | 'wallMs'>,
+  { firstRun: _, ...digest }: Digest,
+): ResultLine {
+  return { combination, seed, ...digest, wallMs: Math.round(wallMs) };
+}
+
 /** Counts the faults that had an effect in a run. */
 export function countEffectiveFaults({ faults }: Digest): number {
   return Object.values(faults).reduce((sum, { effective }) => sum + effective, 0);

@@ -11,6 +11,7 @@ import type { RunPool } from './pool.ts';
 import type { SavedCampaign } from './campaign-directory.ts';
 import type { SeedRange } from './seeds.ts';
 import { Tally } from './tally.ts';
+import { UnconfirmedFailures } from './unconfirmed.ts';
 
 /** The set of completed runs. */
 export interface CompletedRuns {
@@ -23,6 +24,7 @@ export interface SavedProgress {
   readonly tally: Tally;
   readonly groups: FailureGroups;
   readonly bugs: BugTally;
+  readonly unconfirmed: UnconfirmedFailures;
   /** The regression tests that have finished, by key. */
   readonly regressions: Map<string, RegressionLine>;
   readonly done: CompletedRuns;
@@ -34,7 +36,7 @@ export interface SavedProgress {
 
 /** Rebuilds the progress of a campaign from its saved results, counting each run once. */
 export function restoreProgress(
-  { lines, saved, regressions }: Pick<SavedCampaign, 'lines' | 'saved' | 'regressions'>,
+  { lines, saved, regressions, unconfirmed: seen }: Omit<SavedCampaign, 'path' | 'plan'>,
   seeds: readonly SeedRange[],
   scopes: readonly CampaignScope[],
 ): SavedProgress {
@@ -45,11 +47,14 @@ export function restoreProgress(
   const groups = createFailureGroups();
   const firsts = new Map<number, ResultLine>();
   const savedRuns = new Map([...saved].map((each) => [runKey(each), each]));
+  const unconfirmed = new UnconfirmedFailures();
+  for (const line of seen) unconfirmed.add(line);
   let wallMs = 0;
   for (const line of lines) {
     const { combination } = line;
     if (done.has(line)) continue;
     done.add(line);
+    unconfirmed.settleRun(line);
     tally.add(line, bugs.isConclusive(line));
     groups.add(line);
     bugs.add(line);
@@ -62,17 +67,24 @@ export function restoreProgress(
     if (line.gap === undefined && !firsts.has(combination)) firsts.set(combination, line);
     wallMs += line.wallMs;
   }
-  const progress = { tally, groups, bugs, regressions: new Map<string, RegressionLine>() };
+  const progress = {
+    tally,
+    groups,
+    bugs,
+    unconfirmed,
+    regressions: new Map<string, RegressionLine>(),
+  };
   for (const line of regressions) addRegression(progress, line);
   return { ...progress, done, wallMs, firsts: [...firsts.values()] };
 }
 
 /** Records the result of a regression test, and the bugs that it met. */
 export function addRegression(
-  { bugs, regressions }: Pick<SavedProgress, 'bugs' | 'regressions'>,
+  { bugs, regressions, unconfirmed }: Pick<SavedProgress, 'bugs' | 'regressions' | 'unconfirmed'>,
   line: RegressionLine,
 ): void {
   regressions.set(line.key, line);
+  unconfirmed.settleTest(line.key);
   const { suspect } = line;
   if (suspect !== undefined) bugs.addRegressionRun(suspect.line, suspect.command, suspect.path);
 }

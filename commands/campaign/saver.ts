@@ -77,7 +77,7 @@ export class FailureSaver implements AsyncDisposable {
   }
 
   /** Repeats the failure of a simulated program. If one of its bugs lacks an example, that run is saved too. */
-  confirm(line: ResultLine, plan: Plan, digest: Digest): Promise<Confirmation> {
+  confirm(line: ResultLine, plan: Plan, digest: Digest): Promise<Confirmation | undefined> {
     const { each, bugs, pool } = this.#options;
     const isWanted = each > 1 || !bugs.hasExamples(line);
     const draft = isWanted && this.#canSave() ? { ...this.#target, isDraft: true } : undefined;
@@ -145,8 +145,7 @@ export class FailureSaver implements AsyncDisposable {
   async #save(line: ResultLine, plan: Plan, confirmed?: SaveResult): Promise<void> {
     const { pool, tally, groups, bugs } = this.#options;
     this.#begun.add(line);
-    const isDraft = hasFailed(line);
-    const options = { firstRun: this.#firstRuns.get(line), isDraft, isOptional: !isDraft };
+    const options = { firstRun: this.#firstRuns.get(line), isDraft: hasFailed(line) };
     const saved = confirmed ?? (await pool.save(plan, { ...this.#target, ...options }));
     const { path, whole, secondRun } = saved;
     this.problems.push(...listProblems(line, saved));

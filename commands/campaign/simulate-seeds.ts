@@ -1,7 +1,5 @@
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CampaignSummary, OutcomeCounts } from '../../core/run/campaign-summary.ts';
-import type { Plan } from '../../core/run/run.ts';
 import type { CampaignProgressFile, WorkerStats } from '../../results/campaign-progress.ts';
 import { startProgressFile } from '../../results/progress-file.ts';
 import type { PoolSize } from '../shared/executor/paying-threads.ts';
@@ -10,19 +8,12 @@ import { examineBugs } from './bugs/examine-bugs.ts';
 import { listRegressionTests } from './bugs/regressions.ts';
 import { saveRates } from './bugs/save-rates.ts';
 import { testFixedBugs } from './bugs/test-fixed-bugs.ts';
-import { openCampaignJournal, resultsFile } from './campaign-directory.ts';
 import type { QueuedRuns } from './queue/queued-runs.ts';
 import type { RunId } from './run-order.ts';
 import { type CompletedRuns, assertReproducible } from './saved-progress.ts';
-import {
-  type CampaignLimits,
-  type Ending,
-  completeEnding,
-  createCampaignStop,
-} from './campaign-stop.ts';
+import { completeEnding, createCampaignStop } from './campaign-stop.ts';
 import { type CampaignRequest, countRuns, countRunsPerCombination } from './request.ts';
-import type { ResultLine } from './result-line.ts';
-import { type FailureSaver, maxWaitMs, openFailureSaver } from './saver.ts';
+import { type FailureSaver, openFailureSaver } from './saver.ts';
 import { iterateSeeds } from './seeds.ts';
 import { includesRun } from './seed-shares.ts';
 import {
@@ -32,15 +23,13 @@ import {
   createSimulatorPool,
 } from './pool.ts';
 import { summarizeCampaign } from './summarize.ts';
-import { worldTraits, getNodeKind } from '../../core/cluster/world-traits.ts';
-import { ConfirmationQueue } from './confirmation.ts';
-import { describeSeedCost } from './seed-cost.ts';
-import type { Confirmation } from './thread.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { addCodeCoverage } from './code-coverage.ts';
 import { abandonAfterTermination } from '../../core/concurrent/termination.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
-import { oneLine } from '../../reports/markup/one-line.ts';
+import { messageOf } from '../../core/message-of.ts';
 import { type CampaignTask, watchTasks } from './tasks.ts';
+import { type IntakeOptions, type ResultIntake, openResultIntake } from './result-intake.ts';
 
 /** The progress of a campaign, reported after each run and while the last failures are saved. */
 export type CampaignStep =
@@ -50,6 +39,8 @@ export type CampaignStep =
       readonly done: number;
       readonly total: number;
       readonly outcomes: OutcomeCounts;
+      /** The runs that have failed, or are suspected to, and have yet to be repeated. They are not in `outcomes`. */
+      readonly unconfirmed: number;
       /** Measured since the campaign was started or resumed. */
       readonly seedsPerSecond: number;
       /** The queue workers that have responded. */
@@ -83,13 +74,18 @@ export async function simulateSeeds(
   await using pool = watchTasks(
     isSimulated
       ? createSimulatorPool(choosePoolSize(request), progress.signal)
-      : createClusterPool({ workers: limits.workers, store, campaign: path }),
+      : createClusterPool({
+          workers: limits.workers,
+          store,
+          campaign: path,
+          interrupted: progress.signal,
+        }),
     (tasks) => progress.onTasks?.(tasks),
   );
   // Only simulated runs are deterministic.
   if (isSimulated && before < countRuns(request)) await assertReproducible(earlier, planners, pool);
   const searchStartMs = performance.now();
-  const { groups, tally, bugs, regressions } = earlier;
+  const { groups, tally, bugs, unconfirmed, regressions } = earlier;
   await using remote = await connectRemoteWorkers(request, progress);
   // A simulated run is reproduced locally from its seed. A real-time run must come from the machine
   // that executed it.
@@ -106,7 +102,9 @@ export async function simulateSeeds(
     interrupted: progress.signal,
   });
   const unwritten: string[] = [];
-  const ending = await runRemaining(request, {
+  using stop = createCampaignStop(limits, progress.signal);
+  await runRemaining(request, {
+    stop,
     pool: remote ?? pool,
     localPool: pool,
     workers: () => remote?.workers() ?? [],
@@ -114,9 +112,11 @@ export async function simulateSeeds(
     unwritten,
     progress,
   });
+  const ending = tally.done() < countRuns(request) ? stop.why() : completeEnding;
   const earlierMs = earlier.wallMs / pool.countWorkers();
   const searchMs = earlierMs + performance.now() - searchStartMs;
-  await examineNewBugs(request, { pool, saver }, progress);
+  await examineNewBugs(request, { pool, saver }, progress).catch(stop.fail);
+  const errors = [...new Set(stop.errors.map((error) => maskSecrets(messageOf(error))))];
   const summary = summarizeCampaign({
     plan,
     path,
@@ -124,6 +124,7 @@ export async function simulateSeeds(
     tally,
     groups,
     bugs,
+    unconfirmed,
     regressions,
     regressionTests: listRegressionTests(bugs.scopes, request.shard),
     workers: remote === null ? pool.countWorkers() : countThreads(remote.workers()),
@@ -131,8 +132,17 @@ export async function simulateSeeds(
     elapsedMs: earlierMs + performance.now() - startMs,
     searchMs,
     ...ending,
-    problems: [...request.notes, ...unwritten, ...saver.problems, ...(await saveRates(bugs))],
+    problems: [
+      ...errors,
+      ...request.notes,
+      ...unwritten,
+      ...saver.problems,
+      ...(await saveRates(bugs)),
+    ],
   });
+  // An error is the result only if it would hide no failure.
+  if (errors.length > 0 && summary.valid !== 'invalid' && unconfirmed.size === 0)
+    throw stop.errors[0];
   return await addCodeCoverage(summary, tally);
 }
 
@@ -148,19 +158,17 @@ async function examineNewBugs(
   if (pool === undefined) return;
   const timeMs = limits.timeMs === null ? null : examinationShare * limits.timeMs;
   using stop = createCampaignStop({ ...limits, timeMs }, signal);
-  await abandonAfterTermination(signal, waitForGrace, async () => {
-    await examineBugs({
-      bugs,
-      planners,
-      pool,
-      saver,
-      workers: limits.workers,
-      signal: stop.signal,
-      onRun: (examined) =>
-        onProgress?.({ phase: 'saving', pending: examined.total - examined.done, examined }),
-    });
-    await saver.reportDrafts();
+  await examineBugs({
+    bugs,
+    planners,
+    pool,
+    saver,
+    workers: limits.workers,
+    signal: stop.signal,
+    onRun: (examined) =>
+      onProgress?.({ phase: 'saving', pending: examined.total - examined.done, examined }),
   });
+  await saver.reportDrafts();
 }
 
 function choosePoolSize(request: CampaignRequest): PoolSize {
@@ -184,18 +192,16 @@ function countThreads(workers: readonly WorkerStats[]): number {
   return workers.reduce((sum, { threads }) => sum + threads, 0);
 }
 
-interface Executors extends Pick<QueuedRuns, 'workers'> {
+interface Executors
+  extends Pick<QueuedRuns, 'workers'>, Pick<IntakeOptions, 'saver' | 'stop' | 'unwritten'> {
   readonly pool: Pick<QueuedRuns, 'simulateAll'>;
   /** For regression tests, whose plans the workers of a queue do not have. */
   readonly localPool: RunPool;
-  readonly saver: FailureSaver;
-  /** Receives a message for each file of results that could not be written. */
-  readonly unwritten: string[];
   readonly progress: ProgressOptions<CampaignStep>;
 }
 
-/** After SIGTERM, the runs in progress get this long. The summary needs the rest of the deadline. */
-const terminationGraceMs = 2000;
+/** After SIGTERM, a cluster gets this long to stop, and its run to be checked. The summary needs the rest of the deadline. */
+const terminationGraceMs = 5000;
 
 function waitForGrace(finished: AbortSignal): Promise<void> {
   return sleep(terminationGraceMs, undefined, { signal: finished });
@@ -204,125 +210,50 @@ function waitForGrace(finished: AbortSignal): Promise<void> {
 /** Executes the remaining runs, and waits until failures are saved. */
 async function runRemaining(
   request: CampaignRequest,
-  { pool, localPool, workers, saver, unwritten, progress }: Executors,
-): Promise<Ending> {
-  const { tally, groups, bugs, done } = request.earlier;
+  { pool, localPool, workers, saver, stop, unwritten, progress }: Executors,
+): Promise<void> {
+  const { tally, unconfirmed, done } = request.earlier;
   const { signal, onProgress, onNote } = progress;
-  using campaignStop = createCampaignStop(request.limits, signal);
   for (const line of request.heading) onNote?.(line);
-  const results = join(request.path, resultsFile);
-  await using journal = await openCampaignJournal<ResultLine>(results, unwritten);
   const before = tally.done();
   const total = countRuns(request);
   const startMs = performance.now();
-  using confirmations = openConfirmations(request.limits, campaignStop.signal);
   const currentProgress = () => {
-    const { length: held } = confirmations.held;
+    const ended = tally.done() + intake.confirmations.held.length;
     return {
-      done: tally.done() + held,
+      done: ended,
       total,
-      outcomes: { ...tally.counts, invalid: tally.counts.invalid + held },
-      runsPerSecond: (1000 * (tally.done() + held - before)) / (performance.now() - startMs),
+      outcomes: { ...tally.counts },
+      unconfirmed: unconfirmed.size,
+      runsPerSecond: (1000 * (ended - before)) / (performance.now() - startMs),
       workers: workers(),
     };
   };
-  const advance = (line: ResultLine, { workload, system, seed }: Plan): void => {
-    campaignStop.consider(line, bugs.hasOnlyKnownBugs(line));
-    const { runsPerSecond: seedsPerSecond, ...now } = currentProgress();
-    onProgress?.({ phase: 'simulating', ...now, seedsPerSecond, workload, system, seed });
-  };
-  await using _ = startProgressFile(
-    request.path,
-    () => ({ schema: 1, ...currentProgress() }) satisfies CampaignProgressFile,
-  );
-  let isOver = false;
-  const record = (job: SimulationJob & RunId, result: Confirmation, wallMs: number): void => {
-    // An abandoned run ends when its pool does, which says nothing about its seed.
-    if (isOver) return;
-    const { combination, seed, plan } = job;
-    const { firstRun, ...digest } = result.digest;
-    const line = { combination, seed, ...digest, wallMs: Math.round(wallMs) };
-    journal.append(line);
-    tally.add(line, bugs.isConclusive(line));
-    groups.add(line);
-    bugs.add(line);
-    saver.consider(line, plan, { saved: result.saved, ...(firstRun && { firstRun }) });
-    advance(line, plan);
-  };
-  const countWorkers = (): number => countThreads(workers()) || localPool.countWorkers();
-  const announce = createAnnouncer(request, { confirmations, onNote, countWorkers });
-  const simulateAll = (): Promise<void> =>
-    pool.simulateAll(remainingJobs(request, done), {
-      signal: campaignStop.signal,
-      onResult(job, digest, wallMs) {
-        if (digest.endsCampaign !== undefined)
-          throw new Error(`seed ${job.seed}: ${digest.endsCampaign}`);
-        const line = { combination: job.combination, seed: job.seed, ...digest, wallMs };
-        if (!isOver) announce(job.plan, line);
-        const accepted = confirmations.add({
-          digest,
-          line,
-          isCounted: () => bugs.hasSeenAll(line),
-          repeat: () => saver.confirm(line, job.plan, digest),
-          accept: (result) => record(job, result, wallMs),
-        });
-        if (confirmations.held.at(-1)?.line === line) advance(line, job.plan);
-        return accepted;
-      },
-    });
-  await abandonAfterTermination(signal, waitForGrace, async () => {
-    await testFixedBugs(request, { pool: localPool, stop: campaignStop, unwritten }, progress);
-    await simulateAll();
-    await confirmations.finished();
-    if (isOver) return;
-    if (saver.pending() > 0) onProgress?.({ phase: 'saving', pending: saver.pending() });
-    await saver.finished();
+  await using intake: ResultIntake = await openResultIntake(request, {
+    saver,
+    stop,
+    unwritten,
+    onNote,
+    countWorkers: () => countThreads(workers()) || localPool.countWorkers(),
+    onAdvance({ workload, system, seed }) {
+      const { runsPerSecond: seedsPerSecond, ...now } = currentProgress();
+      onProgress?.({ phase: 'simulating', ...now, seedsPerSecond, workload, system, seed });
+    },
   });
-  isOver = true;
-  return tally.done() < total ? campaignStop.why() : completeEnding;
-}
-
-/** Failures are held back until the campaign stops or has run for a while. A limit needs each one counted at once. */
-function openConfirmations(
-  { failures, save }: CampaignLimits,
-  stopped: AbortSignal,
-): ConfirmationQueue & Disposable {
-  const confirmations = new ConfirmationQueue({ holds: failures === null && save === 1 });
-  const timer = setTimeout(() => confirmations.release(), maxWaitMs);
-  stopped.addEventListener('abort', () => confirmations.release());
-  return Object.assign(confirmations, { [Symbol.dispose]: () => clearTimeout(timer) });
-}
-
-interface AnnouncerOptions extends Pick<ProgressOptions, 'onNote'> {
-  readonly confirmations: ConfirmationQueue;
-  readonly countWorkers: () => number;
-}
-
-/** Creates a function that notes the cost of a program's first run, and the first run of each bug. */
-function createAnnouncer(
-  request: CampaignRequest,
-  { confirmations, countWorkers, onNote }: AnnouncerOptions,
-): (plan: Plan, line: ResultLine) => void {
-  const { bugs, tally } = request.earlier;
-  const runs = countRuns(request) - tally.done();
-  let isFirst = true;
-  return (plan, line) => {
-    if (isFirst && getNodeKind(plan) === 'program' && runs > 1)
-      onNote?.(describeSeedCost(line, { runs, threads: countWorkers() }));
-    isFirst = false;
-    const isHeld = confirmations.held.some(({ digest }) => digest.kind === line.kind);
-    if (!isHeld && !bugs.hasSeenAll(line))
-      onNote?.(describeFailure(plan, line, bugs.hasOnlyKnownBugs(line)));
-  };
-}
-
-const maxNotedReasonLength = 300;
-
-/** Announces the first run of a bug, before its repetition and its recording, which can take minutes. */
-function describeFailure(plan: Plan, line: ResultLine, isKnown: boolean): string {
-  const run = `seed ${plan.seed} of ${plan.workload} on ${plan.system}`;
-  const reason = oneLine(maskSecrets(line.reason ?? ''), maxNotedReasonLength);
-  return `${run} ${isKnown ? 'shows a known bug' : 'failed'}: ${reason}`;
+  await using _ = startProgressFile(request.path, (): CampaignProgressFile => {
+    const { unconfirmed: runs, outcomes, ...now } = currentProgress();
+    return { schema: 1, ...now, outcomes: { ...outcomes, unconfirmed: runs } };
+  });
+  // After an error in one step, the later ones still confirm and save what has been found.
+  await abandonAfterTermination(signal, waitForGrace, async () => {
+    const executors = { pool: localPool, stop, unwritten, onUnconfirmed: intake.addUnconfirmed };
+    await testFixedBugs(request, executors, progress).catch(stop.fail);
+    const options = { signal: stop.signal, ...intake.listeners };
+    await pool.simulateAll(remainingJobs(request, done), options).catch(stop.fail);
+    await intake.confirmations.finished().catch(stop.fail);
+    if (saver.pending() > 0) onProgress?.({ phase: 'saving', pending: saver.pending() });
+    await saver.finished().catch(stop.fail);
+  });
 }
 
 /**

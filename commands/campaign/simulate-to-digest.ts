@@ -13,16 +13,22 @@ import {
   createDigest,
   createHarnessErrorDigest,
   createNondeterminismDigest,
+  createSuspicionDigest,
 } from './digest.ts';
 
 /**
  * Simulates one run of a campaign. A user's code may not be deterministic, so its failure counts only if
  * the seed repeats it. A program is costly to repeat, so `confirmation.ts` decides when to do that.
+ * `report` receives whatever has yet to be confirmed.
  */
-export async function simulateToDigest(plan: Plan): Promise<Digest> {
-  const digest = await simulateOnce(plan);
+export async function simulateToDigest(
+  plan: Plan,
+  report?: (seen: Digest) => void,
+): Promise<Digest> {
+  const digest = await simulateOnce(plan, (summary) => report?.(createSuspicionDigest(summary)));
   const hasFailed = digest.outcome === 'invalid' || digest.outcome === 'crashed';
   if (!hasFailed || plan.systemFile === undefined || digest.firstRun !== undefined) return digest;
+  report?.(digest);
   return repeatFailure(plan, digest);
 }
 
@@ -47,10 +53,13 @@ async function findDivergence(plan: Plan): Promise<string> {
 }
 
 /** A node's exception becomes the outcome `crashed`, even if the cluster survives it. */
-async function simulateOnce(plan: Plan): Promise<Digest> {
+async function simulateOnce(plan: Plan, onSuspicion?: (summary: string) => void): Promise<Digest> {
   let threw: string | undefined;
   try {
-    const run = await simulate(plan, { onThrow: ({ stack }) => void (threw ??= stack) });
+    const run = await simulate(plan, {
+      onThrow: ({ stack }) => void (threw ??= stack),
+      onSuspicion,
+    });
     const ended = { ...run, history: run.execution.history };
     const { checksum, sparedFiles, storageCalls } = run.execution.facts;
     const digest = createDigest(ended, threw ?? null);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import type { Digest } from './digest.ts';
+import { type Digest, createCrashDigest } from './digest.ts';
 import { type SimulationJob, createSimulatorPool } from './pool.ts';
 import { smallPlan } from './testing/small-plan.ts';
 
@@ -69,7 +69,7 @@ describe('the simulator pool', () => {
     expect(seen.sort()).toEqual([1, 2]);
   });
 
-  it('gives up a long run and an optional save after an interruption, but still saves a failure', async () => {
+  it('gives up a long run after an interruption, and then neither saves nor confirms one', async () => {
     using store = mkdtempDisposableSync(join(tmpdir(), 'dtest-interrupted-'));
     const interruption = new AbortController();
     await using pool = createSimulatorPool(1, interruption.signal);
@@ -81,10 +81,11 @@ describe('the simulator pool', () => {
     await running;
     expect(seen).toEqual([]);
     const target = { store: store.path, facts: {} };
-    const skipped = await pool.save(smallPlan(1), { ...target, isOptional: true });
-    expect(skipped).toMatchObject({ path: null, problems: [] });
-    const saved = await pool.save(smallPlan(1, '--reads', 'local'), target);
-    expect(saved.failure).toBe('linearizable cas-register');
+    expect(await pool.save(smallPlan(1), target)).toMatchObject({
+      path: null,
+      problems: ['the campaign ended before this run was saved'],
+    });
+    expect(await pool.confirm!(smallPlan(1), createCrashDigest('Error'), target)).toBeUndefined();
   });
 
   it('rejects with the error that the listener threw', async () => {

@@ -24,6 +24,7 @@ import type { Planner } from './combinations.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { Ending } from './campaign-stop.ts';
+import type { UnconfirmedFailures } from './unconfirmed.ts';
 import { listCallKinds } from './storage-calls.ts';
 import { listBuckets, totalRuns } from './tally.ts';
 import { describeSparedFiles } from '../../plan/unsupported.ts';
@@ -37,6 +38,7 @@ export interface SummaryInput extends Ending, BugInput {
   /** The number of runs of each combination. */
   readonly totals: readonly number[];
   readonly groups: FailureGroups;
+  readonly unconfirmed: UnconfirmedFailures;
   readonly elapsedMs: number;
   /** The part of `elapsedMs` in which seeds ran. Default: all of it. */
   readonly searchMs?: number;
@@ -75,6 +77,7 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     ...summarizeBugs(input, commandOf),
     failures: groups.list(['invalid', 'crashed'], commandOf),
     unknowns: groups.list(['unknown'], commandOf),
+    ...(input.unconfirmed.size > 0 && { unconfirmed: input.unconfirmed.list(commandOf) }),
   };
   const ownDoubts = tally.doubts.difference(bugs.knownDoubts);
   const doubtKinds = [...ownDoubts.union(bugs.doubts)].sort();

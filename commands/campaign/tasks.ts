@@ -28,7 +28,7 @@ export function watchTasks(
     countWorkers: pool.countWorkers,
     async simulateAll<Job extends SimulationJob>(
       jobs: Iterable<Job>,
-      { onResult, ...options }: SimulateAllOptions<Job>,
+      { onResult, onUnconfirmed, ...options }: SimulateAllOptions<Job>,
     ) {
       const ends = new Map<Job, () => void>();
       function* beginEach(): Generator<Job> {
@@ -40,6 +40,11 @@ export function watchTasks(
       try {
         await pool.simulateAll(beginEach(), {
           ...options,
+          onUnconfirmed(job, digest) {
+            ends.get(job)?.();
+            ends.set(job, begin('repeating', job.plan));
+            onUnconfirmed?.(job, digest);
+          },
           onResult(job, ...result) {
             ends.get(job)?.();
             ends.delete(job);

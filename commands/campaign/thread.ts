@@ -25,8 +25,6 @@ export interface SaveOptions {
   readonly facts: Readonly<Record<string, Json>>;
   /** Spares the further run that the timeline of a program needs otherwise. */
   readonly firstRun?: FirstRun | undefined;
-  /** Whether the run is no failure, so that an interrupted campaign need not wait for it. Default: false. */
-  readonly isOptional?: boolean;
   /** Whether to leave the stacks and the reports to the task `annotate`. Default: false. */
   readonly isDraft?: boolean;
 }
@@ -52,7 +50,8 @@ export interface SaveResult {
 }
 
 const tasks = {
-  run: simulateToDigest,
+  run: (plan: Plan, _input: unknown, report: (seen: Digest) => void) =>
+    simulateToDigest(plan, report),
   save: saveRun,
   confirm: confirmFailure,
   shorten,

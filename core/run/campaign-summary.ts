@@ -57,6 +57,11 @@ export interface CampaignSummary {
   readonly failures: readonly Group[];
   /** Inconclusive runs grouped by reason. */
   readonly unknowns: readonly Group[];
+  /**
+   * The runs that failed, or were suspected to, when the campaign ended before it had repeated them. They do
+   * not count in `done`, and a resumed campaign runs them again. Absent if there are none.
+   */
+  readonly unconfirmed?: readonly Group[];
   /** By cause, the findings that decided no run, and the warnings. Absent if there are none. */
   readonly otherFindings?: readonly FindingGroup[];
   readonly faults: readonly FaultSummary[];

@@ -57,7 +57,7 @@ const shownFacts = ['cause', 'where', 'symptom', 'rate'];
 
 /** Creates the document of a campaign, which ends with the command that reproduces it. */
 export function createCampaignDocument(summary: CampaignSummary): Document {
-  const { bugs, unknowns, problems, endedEarly } = summary;
+  const { bugs, unknowns, unconfirmed = [], problems, endedEarly } = summary;
   const failing = bugs.filter(isFailing);
   const shown = failing.slice(0, maxBugs);
   const {
@@ -81,11 +81,17 @@ export function createCampaignDocument(summary: CampaignSummary): Document {
       createRow('bugs', hidden > 0 ? `${count(hidden)} more in the report` : '', weights.caveat),
     ),
     detail(
+      ...listGroupItems('unconfirmed', unconfirmed, maxExamples, summary),
       ...listGroupItems('inconclusive', unknowns, maxExamples, summary),
       ...listGroupItems('other findings', listOtherGroups(summary), 1, summary),
       ...listScopeRows(summary),
     ),
     ...abridge(
+      createListRow(
+        'suspected',
+        unconfirmed.map((group) => describeGroup(group, summary)),
+        weights.evidence,
+      ),
       createListRow(
         'unknown',
         doubts.map((group) => describeGroup(group, summary)),

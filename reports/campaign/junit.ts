@@ -29,6 +29,7 @@ export function renderCampaignJunit(summary: CampaignSummary, outcome: Outcome =
     problem: findProblem(summary, index),
   }));
   cases.push(...summary.bugs.map((bug, _, all) => createBugCase(bug, all)));
+  cases.push(...(summary.unconfirmed ?? []).map(createUnconfirmedCase));
   cases.push(...listSkippedCases(summary.obligations));
   // A campaign can be unknown although each of its combinations has valid runs.
   if (summary.valid === 'unknown') {
@@ -61,6 +62,12 @@ function createBugCase(bug: BugSummary, all: readonly BugSummary[]): JunitCase {
     ? { kind: 'failure', type: 'invalid', message, text }
     : { kind: 'skipped', type: 'skipped', message, text };
   return { name: labelBug(bug, all), className: 'dtest.bugs', problem: isTested ? null : problem };
+}
+
+function createUnconfirmedCase(group: Group): JunitCase {
+  const message = `unconfirmed: ${plural(group.count, 'run')}`;
+  const problem = { kind: 'failure', type: 'unknown', message, text: listing([group]) } as const;
+  return { name: labelGroup(group), className: 'dtest.unconfirmed', problem };
 }
 
 /**

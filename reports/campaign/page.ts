@@ -34,6 +34,13 @@ export function renderCampaignPage(
     // An exception has its stack trace only here.
     groups: summary.failures.filter(({ outcome }) => outcome === 'crashed'),
   });
+  const unconfirmed = renderGroupSection(context, {
+    id: 'unconfirmed',
+    title: 'Unconfirmed failures',
+    about:
+      'The campaign ended before it had repeated these runs. Resume it, or run their commands.',
+    groups: summary.unconfirmed ?? [],
+  });
   const unknowns = renderGroupSection(context, {
     id: 'unknowns',
     title: 'Inconclusive runs',
@@ -54,6 +61,7 @@ export function renderCampaignPage(
       ['verdict', 'Verdict', verdictSection(summary)],
       ['bugs', 'Bugs', renderBugSection(summary.bugs, { toRelative, stories })],
       ['failures', 'Failures', failures],
+      ['unconfirmed', 'Unconfirmed', unconfirmed],
       ['unknowns', 'Inconclusive', unknowns],
       ['findings', 'Other findings', others],
       ['problems', 'Notes', renderProblemSection(summary)],

@@ -44,6 +44,7 @@ export const directories: Readonly<Record<ResultKind, Directory>> = {
     files: {
       'campaign.json': 'The seeds and the combinations of values.',
       'results.jsonl': 'The result of each run.',
+      'unconfirmed.jsonl': 'Each new failure as it was first seen, before its repetition.',
       'saved.jsonl': 'The directory of each saved run.',
       'summary.json':
         'The verdict and the bugs, as [`CampaignSummary`](api.md#type-campaignsummary).',

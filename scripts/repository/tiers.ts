@@ -166,6 +166,7 @@ export const beyondGate: readonly string[] = [
     'commands/campaign/queue/queue',
     'commands/campaign/simulator-pool',
     'commands/campaign/storage-errors',
+    'commands/campaign/unconfirmed',
     'cli/bench/command',
     'cli/bench/configured',
     'cli/campaign/command',

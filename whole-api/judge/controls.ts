@@ -39,6 +39,11 @@ export class Controls {
     return this.#context.signal?.aborted === true;
   }
 
+  /** Reports what the next controls are to confirm, in case they cannot finish. */
+  suspect(summary: string): void {
+    this.#context.onSuspicion(summary);
+  }
+
   toScript(steps: readonly Step[]): ApiScript {
     return { ...this.#learned, steps };
   }

@@ -1,7 +1,6 @@
 // Decides a run of the workload `api`. The run itself only suspects: whatever looks wrong is repeated on new
 // processes, told from noise, and shrunk.
 import type { JsonObject } from '../../core/json.ts';
-import type { Results } from '../../core/run/run.ts';
 import type { RecordEntry } from '../../core/verdict/obligations.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { count, plural } from '../../reports/format.ts';
@@ -15,7 +14,7 @@ import {
   listComparisonEntries,
   listOperationEntries,
 } from './coverage.ts';
-import { type Finding, declareIntended, nameRule } from './finding.ts';
+import { type Finding, declareIntended, describeDifference, nameRule } from './finding.ts';
 import { examineCrash } from './torn-request.ts';
 import { examineTwin, hasLaterRequest } from './twin.ts';
 import type { JudgeContext, Judgment } from '../../runner/procedure.ts';
@@ -68,6 +67,8 @@ async function examine(
   isGenerated: boolean,
 ): Promise<ApiExamination> {
   const { steps, problem } = transcript;
+  const [first] = transcript.differences;
+  if (first !== undefined) controls.suspect(describeDifference(first.read.operation, first.field));
   const { findings, unexplained } = await examineReads(transcript, controls);
   if (findings.length > 0) return { verdict: createViolation(findings, controls), record: [] };
 
@@ -115,21 +116,12 @@ function createDoubt(
   { operation, field }: Readonly<Record<'operation' | 'field', string>>,
   ending: string,
 ): Verdict {
-  const place = field === '' ? '' : ` in ${field}`;
   return {
     checker,
     valid: 'unknown',
-    summary: `the answer of ${operation} differed${place}, but ${ending}; if that is intended, add to \`api\`: ${declareIntended(operation, field)}`,
+    summary: `${describeDifference(operation, field)}, but ${ending}; if that is intended, add to \`api\`: ${declareIntended(operation, field)}`,
     details: { isUnconfirmed: true },
   };
-}
-
-/** Whether a run of the workload has seen nothing suspicious, so that nothing is lost if it is discarded. */
-export function hasSeenNothing({ verdict, findings = [] }: Results): boolean {
-  return (
-    verdict.parts?.every(({ details }) => details?.isUnconfirmed !== true) === true &&
-    findings.every(({ kind, status }) => kind === 'incomplete-check' || status === 'excused')
-  );
 }
 
 function summarizePass(transcript: Transcript, isGenerated: boolean): Verdict {

@@ -127,3 +127,8 @@ export function isWhole(field: string): boolean {
 export function declareIntended(operation: string, field = ''): string {
   return isWhole(field) ? `without: ['${operation}']` : `ignore: ['${operation} ${field}']`;
 }
+
+/** Says what a run has seen, before anything has confirmed it. */
+export function describeDifference(operation: string, field: string): string {
+  return `the answer of ${operation} differed${field === '' ? '' : ` in ${field}`}`;
+}

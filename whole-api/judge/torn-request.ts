@@ -39,6 +39,10 @@ export async function examineCrash(
   const whole = listStepsBefore(transcript, step.id);
   const screened = await findTear(whole, { controls, step, masks: controls.masks }, transcript);
   if (screened === 'same') return screened;
+  if (screened !== 'incomparable')
+    controls.suspect(
+      `a crash during ${step.write.operation} left neither the old state nor the new one`,
+    );
 
   // The run may have had no restart of an empty system, which shows the reads that describe a process.
   const fault = { ...step.fault, kind: 'kill', variant: 'one' };

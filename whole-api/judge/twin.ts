@@ -9,7 +9,14 @@ import { type ApiAnswer, isUnavailable } from '../../core/api/description.ts';
 import { type ScriptedRequest, type Step, listWrites } from '../../core/api/script.ts';
 import type { Difference, Transcript } from '../observations/transcript.ts';
 import type { Controls } from './controls.ts';
-import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './finding.ts';
+import {
+  type Finding,
+  Narrator,
+  declareIntended,
+  describeDifference,
+  isWhole,
+  nameFault,
+} from './finding.ts';
 import { keepEssential, listStepsBefore, shrinkSteps, toPause } from './steps.ts';
 
 /** By how much each twin stretches its pauses. All must agree, so more of them rule out more chance. */
@@ -76,6 +83,7 @@ export async function examineTwin(
     const { request, field } = wanted;
     const unexplained = { kind: 'unexplained', operation: request.operation, field } as const;
     if (searches === maxSearches) return unexplained;
+    controls.suspect(describeDifference(request.operation, field));
     const result = await confirm({ transcript, twins, wanted, masks }, controls);
     if (typeof result === 'object') return { kind: 'finding', finding: result };
     if (result === 'process') masks = leaveOut(wanted, masks);

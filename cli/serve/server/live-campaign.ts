@@ -59,7 +59,8 @@ function buildState({ state, valid, reason }: Entry, progress: CampaignProgressF
   const outcome = (name: string): number => outcomes[name] ?? 0;
   const leftMs = runsPerSecond > 0 ? (1000 * (total - done)) / runsPerSecond : Number.NaN;
   const bad = outcome('invalid') + outcome('crashed');
-  const soFar = bad === 0 ? 'nothing has failed so far' : `${plural(bad, 'run')} failed so far`;
+  const seen = bad + outcome('unconfirmed');
+  const soFar = seen === 0 ? 'nothing has failed so far' : `${plural(seen, 'run')} failed so far`;
   return {
     state,
     done,

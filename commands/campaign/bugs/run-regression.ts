@@ -18,7 +18,9 @@ import { isKnown } from '../../../diagnosis/bugs/matching.ts';
 import { findCommonestReason } from '../../../diagnosis/failure-kind.ts';
 import { type Digest, listDigestBugsAndDoubts } from '../digest.ts';
 import type { RunPool } from '../pool.ts';
-import type { Confirmation } from '../thread.ts';
+import type { UnconfirmedLine } from '../unconfirmed.ts';
+import { needsRepetition } from '../confirmation.ts';
+import { createResultLine } from '../result-line.ts';
 import { listDoubtKinds } from './known-runs.ts';
 import type { RegressionLine, RegressionTest } from './regressions.ts';
 
@@ -33,6 +35,8 @@ export interface RegressionContext {
   readonly trustValues: boolean;
   readonly signal: AbortSignal;
   readonly onProgress: (passes: number) => void;
+  /** Called with a failure before it is repeated. */
+  readonly onUnconfirmed: (line: UnconfirmedLine) => void;
 }
 
 /** Some runs are inconclusive. If nearly all do, the plan no longer suits the system. */
@@ -82,7 +86,7 @@ export async function runRegressionTest(
   });
   const line = { key, passes, ...(ambiguousRuns > 0 && { ambiguousRuns }) };
   const suspect = await kept;
-  if (suspect !== undefined) return { ...line, suspect };
+  if (kept !== undefined) return suspect && { ...line, suspect };
   if (passes >= needed) return line;
   return signal.aborted
     ? undefined
@@ -125,27 +129,30 @@ function toAttempt(digest: Digest): Attempt {
   };
 }
 
-/** A pool of clusters keeps a run only if it is asked to before `onResult` returns. */
+/**
+ * A pool of clusters keeps a run only if it is asked to before `onResult` returns. Resolves with undefined if
+ * the campaign ends before the failure has been repeated.
+ */
 async function keepSuspect(
-  { combination, scope }: RegressionTest,
+  { key, combination, scope }: RegressionTest,
   {
     plan,
     digest,
     searchedRuns,
   }: { readonly plan: Plan; readonly digest: Digest; readonly searchedRuns: number },
-  { pool, store }: RegressionContext,
+  { pool, store, onUnconfirmed }: RegressionContext,
 ): Promise<RegressionLine['suspect']> {
   const save = store === undefined ? undefined : { store, facts: { searchedRuns } };
-  const needsRepetition = digest.outcome === 'invalid' && digest.firstRun !== undefined;
+  const run = { combination: combination.index, seed: plan.seed, wallMs: 0 };
+  const command = formatRunCommand(plan, scope.system);
   const isSaved = save !== undefined && digest.gap !== 'hang';
-  const kept: Confirmation =
-    needsRepetition && pool.confirm !== undefined
+  if (needsRepetition(digest))
+    onUnconfirmed({ ...createResultLine(run, digest), test: { key, command } });
+  const kept =
+    needsRepetition(digest) && pool.confirm !== undefined
       ? await pool.confirm(plan, digest, save)
       : { digest, saved: isSaved ? await pool.save(plan, save) : undefined };
-  const { firstRun: _, ...rest } = kept.digest;
-  return {
-    line: { combination: combination.index, seed: plan.seed, ...rest, wallMs: 0 },
-    command: formatRunCommand(plan, scope.system),
-    path: kept.saved?.path ?? null,
-  };
+  return (
+    kept && { line: createResultLine(run, kept.digest), command, path: kept.saved?.path ?? null }
+  );
 }

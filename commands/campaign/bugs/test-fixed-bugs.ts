@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { findTermination } from '../../../core/concurrent/termination.ts';
 import type { ProgressOptions } from '../../../plan/options/progress-options.ts';
 import { count, plural } from '../../../reports/format.ts';
 import { openCampaignJournal, regressionsFile } from '../campaign-directory.ts';
@@ -8,9 +7,9 @@ import type { CampaignRequest } from '../request.ts';
 import { addRegression } from '../saved-progress.ts';
 import type { RunPool } from '../pool.ts';
 import { type RegressionLine, listRegressionTests } from './regressions.ts';
-import { runRegressionTest } from './run-regression.ts';
+import { type RegressionContext, runRegressionTest } from './run-regression.ts';
 
-interface Executors {
+interface Executors extends Pick<RegressionContext, 'onUnconfirmed'> {
   readonly pool: RunPool;
   readonly stop: CampaignStop;
   /** Receives a message if the results could not be written. */
@@ -20,8 +19,8 @@ interface Executors {
 /** Runs the regression tests that a campaign has not finished yet. They come first, because a bug that was there once is the likeliest one. */
 export async function testFixedBugs(
   { earlier, shard, seeds, path, store, limits, trustValues }: CampaignRequest,
-  { pool, stop, unwritten }: Executors,
-  { signal, onNote }: Pick<ProgressOptions, 'signal' | 'onNote'>,
+  { pool, stop, unwritten, onUnconfirmed }: Executors,
+  { onNote }: Pick<ProgressOptions, 'onNote'>,
 ): Promise<void> {
   const tests = listRegressionTests(earlier.bugs.scopes, shard);
   for (const test of tests.filter(({ key }) => !earlier.regressions.has(key))) {
@@ -35,12 +34,11 @@ export async function testFixedBugs(
       store: limits.save === 0 ? undefined : store,
       trustValues,
       signal: stop.signal,
+      onUnconfirmed,
       onProgress: (passes) => onNote?.(`${count(passes)} of ${needed} have passed`),
     });
-    const suspect = line?.suspect?.line;
-    // After SIGTERM a run may have ended with its pool, which says nothing about the bug.
-    const isAbandoned = suspect?.gap !== undefined && findTermination(signal) !== undefined;
-    if (line === undefined || isAbandoned) return;
+    if (line === undefined) return;
+    const suspect = line.suspect?.line;
     const file = join(path, regressionsFile);
     await using journal = await openCampaignJournal<RegressionLine>(file, unwritten);
     journal.append(line);

@@ -17,6 +17,7 @@ import {
   regressionsFile,
   resultsFile,
   savedFile,
+  unconfirmedFile,
 } from '../campaign-directory.ts';
 import { type RegressionLine, listRegressionTests } from '../bugs/regressions.ts';
 import { saveRates } from '../bugs/save-rates.ts';
@@ -33,6 +34,7 @@ import { iterateSeeds, parseSeeds } from '../seeds.ts';
 import { type Shard, parseShard } from '../shard.ts';
 import { completeEnding } from '../campaign-stop.ts';
 import { summarizeCampaign } from '../summarize.ts';
+import type { UnconfirmedLine } from '../unconfirmed.ts';
 import { writeSummary } from '../write-summary.ts';
 import { type OrderedResults, indexResults } from './ordered-results.ts';
 import { mergeOptions } from './options.ts';
@@ -81,6 +83,7 @@ export async function merge(call: MergeOptions): Promise<CampaignSummary> {
   if (origin.isLocal) await markAsLocal(path, campaignFile);
   onNote?.(`dtest merge · ${plural(parts.length, 'campaign')} · ${path}`);
   await writeResults(path, results, { signal, onProgress });
+  await writeUnconfirmed(path, parts);
   await writeSaved(path, parts);
   await writeRegressions(path, parts);
   await copyCode(
@@ -115,6 +118,11 @@ async function writeResults(
   }
 }
 
+async function writeUnconfirmed(path: string, parts: readonly CampaignShard[]): Promise<void> {
+  await using file = await openJournal<UnconfirmedLine>(join(path, unconfirmedFile));
+  for (const part of parts) for (const line of part.unconfirmed) file.append(line);
+}
+
 /** Writes the list of saved runs with their current paths. */
 async function writeSaved(path: string, parts: readonly CampaignShard[]): Promise<void> {
   await using file = await openJournal<SavedLine>(join(path, savedFile));
@@ -144,7 +152,7 @@ async function summarizeMerged(
 ): Promise<CampaignSummary> {
   const { plan, ...results } = await openCampaign('', path);
   const seeds = parseSeeds(plan.seeds);
-  const { tally, groups, bugs, regressions, done, wallMs } = restoreProgress(
+  const { tally, groups, bugs, unconfirmed, regressions, done, wallMs } = restoreProgress(
     results,
     seeds,
     scopes,
@@ -163,6 +171,7 @@ async function summarizeMerged(
     tally,
     groups,
     bugs,
+    unconfirmed,
     regressions,
     regressionTests: listRegressionTests(scopes, parseShard(undefined)),
     workers,

@@ -7,10 +7,17 @@ import { evaluateRun } from '../../../runner/verdict/evaluate.ts';
 import { listUnsupported } from '../../../plan/unsupported.ts';
 import { type Parts, getNemeses } from '../../../plan/registry/parts.ts';
 import { addCauses } from './add-causes.ts';
-import { getProcedure } from '../../../runner/procedure.ts';
+import { type JudgeContext, getProcedure } from '../../../runner/procedure.ts';
 import { executeUnsaved } from './execute-unsaved.ts';
 
-interface EvaluationContext extends Pick<CheckContext, 'signal' | 'threads'> {
+/** Follows a procedure whose verdict needs further runs. */
+export interface JudgeListener {
+  readonly onSuspicion?: JudgeContext['onSuspicion'] | undefined;
+  /** Called before each further run, with its number. */
+  readonly onRepetition?: ((number: number) => void) | undefined;
+}
+
+interface EvaluationContext extends Pick<CheckContext, 'signal' | 'threads'>, JudgeListener {
   readonly parts: Parts;
   readonly checker: Checker;
   /** What the user has asked for, beyond what every run owes. Default: nothing. */
@@ -25,16 +32,31 @@ interface EvaluationContext extends Pick<CheckContext, 'signal' | 'threads'> {
 export async function evaluateExecution(
   plan: Plan,
   execution: Execution,
-  { parts, checker, readLogs, areLogsSaved, ...context }: EvaluationContext,
+  {
+    parts,
+    checker,
+    readLogs,
+    areLogsSaved,
+    onSuspicion,
+    onRepetition,
+    ...context
+  }: EvaluationContext,
 ): Promise<Results> {
   const { workload, system } = parts;
   const { signal } = context;
-  const repeat = (control: Plan): Promise<Execution> => executeUnsaved(control, parts, signal);
+  let repetitions = 0;
+  // These runs belong to the task that an executor is performing, and end with it. As tasks of their own,
+  // they would wait for the worker that waits for them.
+  const repeat = (control: Plan): Promise<Execution> => {
+    onRepetition?.(++repetitions);
+    return executeUnsaved(control, parts, signal);
+  };
   const judged = await getProcedure(workload).judge(execution, {
     plan,
     system,
     checker,
     repeat,
+    onSuspicion: (summary) => onSuspicion?.(summary),
     signal,
   });
   const results = await evaluateRun(plan, execution, judged.checker, {

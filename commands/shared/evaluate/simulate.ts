@@ -8,7 +8,7 @@ import type { EventSink, RunListener } from '../../../runner/test.ts';
 import type { Execution } from '../../../runner/execution.ts';
 import type { SimulationOptions } from '../../../worlds/simulator/virtual-time.ts';
 import { createSimulatedWorld } from '../../../worlds/simulator/world.ts';
-import { evaluateExecution } from './evaluate-execution.ts';
+import { type JudgeListener, evaluateExecution } from './evaluate-execution.ts';
 import { doubtUndeclared } from '../../../plan/undeclared.ts';
 import { createTest } from '../../../plan/create-test.ts';
 import { type Parts, loadParts } from '../../../plan/registry/parts.ts';
@@ -36,7 +36,7 @@ export interface SimulationResult {
 }
 
 /** The options of `simulate`. */
-export interface SimulateOptions extends SimulationOptions {
+export interface SimulateOptions extends SimulationOptions, Pick<JudgeListener, 'onSuspicion'> {
   /** The plan's workload and system, if they are already resolved. */
   readonly parts?: Parts;
   readonly listener?: RunListener;
@@ -47,7 +47,7 @@ export interface SimulateOptions extends SimulationOptions {
 /** Simulates and checks a plan in memory, for campaigns, shrinking and benchmarks. */
 export async function simulate(
   plan: Plan,
-  { parts, listener = {}, onThrow, ...options }: SimulateOptions = {},
+  { parts, listener = {}, onThrow, onSuspicion, ...options }: SimulateOptions = {},
 ): Promise<SimulationResult> {
   const found = await renewParts(plan, parts ?? (await loadParts(plan)));
   const world = createSimulatedWorld(options, onThrow);
@@ -80,6 +80,7 @@ export async function simulate(
         checker: doubtUndeclared(plan, found.workload, found.workload.checker(plan)),
         readLogs: () => logs,
         areLogsSaved: false,
+        onSuspicion,
       }),
   );
   await assertStartsWithoutCrash(plan, found, execution);

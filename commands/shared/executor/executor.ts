@@ -10,14 +10,13 @@ export interface Executor<Value> {
   readonly countWorkers: () => number;
   /** Resolves when it has so many workers, which may be never. */
   readonly waitForWorkers: (count: number) => Promise<void>;
-  /**
-   * Executes, checks and reduces a run. It never rejects. `stop` ends the run only if its plan does not bound
-   * its time.
-   */
-  run(
-    plan: Plan,
-    options?: { readonly stop?: AbortSignal | undefined },
-  ): Promise<TaskResult<Value>>;
+  /** Executes, checks and reduces a run. It never rejects. */
+  run(plan: Plan, options?: RunOptions<Value>): Promise<TaskResult<Value>>;
+}
+
+export interface RunOptions<Value> {
+  /** Receives what a run has found before it ends. If the run is abandoned, this is all that remains of it. */
+  readonly onInterim?: ((value: Value) => void) | undefined;
 }
 
 export interface ExecutorOptions {
@@ -29,7 +28,7 @@ export type TaskFailure =
   | { readonly kind: 'failed'; readonly error: unknown }
   /** It has exceeded its CPU time. */
   | { readonly kind: 'overdue'; readonly budgetMs: number }
-  /** It was given up before it had seen anything, and counts as not run. */
+  /** It was given up after an interruption, and counts as not run. */
   | { readonly kind: 'abandoned' };
 
 export type TaskEnding<Value> = { readonly kind: 'done'; readonly value: Value } | TaskFailure;
@@ -51,19 +50,26 @@ export function describeTaskFailure(failure: TaskFailure): string {
   }
 }
 
+export interface RunAllOptions<Job, Value> {
+  /** Once it has aborted, no further job begins. */
+  readonly stop: AbortSignal | undefined;
+  readonly onInterim: (job: Job, value: Value) => void;
+  /** A worker waits for its promise. */
+  readonly onResult: (job: Job, result: TaskResult<Value>) => unknown;
+}
+
 /**
- * Runs jobs on all workers, until `stop` aborts. Jobs are pulled lazily, so the iterable may be infinite or
- * depend on earlier results. A worker waits for `onResult`. Rejects only if that or `jobs` throws.
+ * Runs jobs on all workers. Jobs are pulled lazily, so the iterable may be infinite or depend on earlier
+ * results. Rejects only if `onResult` or `jobs` throws.
  */
 export function runAll<Job extends { readonly plan: Plan }, Value>(
   executor: Executor<Value>,
   jobs: Iterable<Job>,
-  stop: AbortSignal | undefined,
-  onResult: (job: Job, result: TaskResult<Value>) => unknown,
+  { stop, onInterim, onResult }: RunAllOptions<Job, Value>,
 ): Promise<void> {
   const { maxWorkers: workers, waitForWorkers } = executor;
   return forEachConcurrent(jobs, { workers, waitForWorkers, signal: stop }, async (job, broken) => {
-    const result = await executor.run(job.plan, { stop });
+    const result = await executor.run(job.plan, { onInterim: (value) => onInterim(job, value) });
     await onResult(job, broken.aborted ? { ...result, kind: 'abandoned' } : result);
   });
 }

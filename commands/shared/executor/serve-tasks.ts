@@ -5,7 +5,7 @@ import type { Plan } from '../../../core/run/run.ts';
 import { type Builds, adoptBuilds } from '../../../worlds/simulator/go/build.ts';
 import type { TaskEnding } from './executor.ts';
 
-type Task = (plan: Plan, input: never) => Promise<unknown>;
+type Task = (plan: Plan, input: never, report: (interim: unknown) => void) => Promise<unknown>;
 
 /**
  * What a thread can do with a plan, by name. `run` simulates and reduces it. Inputs and results are copied
@@ -21,11 +21,19 @@ export interface TaskMessage {
   readonly builds: Builds;
 }
 
-/** Responds to each message with one `TaskEnding`. */
+export type TaskResponse =
+  | TaskEnding<unknown>
+  | { readonly kind: 'interim'; readonly value: unknown };
+
+/** Responds to each message with any number of interim results, and then with one `TaskEnding`. */
 export function serveTasks(tasks: Tasks): void {
   parentPort?.on('message', (message: TaskMessage) => {
-    void perform(tasks, message).then((ending) => parentPort?.postMessage(ending));
+    void perform(tasks, message).then(respond);
   });
+}
+
+function respond(response: TaskResponse): void {
+  parentPort?.postMessage(response);
 }
 
 async function perform(
@@ -34,7 +42,8 @@ async function perform(
 ): Promise<TaskEnding<unknown>> {
   try {
     adoptBuilds(builds);
-    return { kind: 'done', value: await (tasks[name] as Task)(plan, input as never) };
+    const report = (value: unknown): void => respond({ kind: 'interim', value });
+    return { kind: 'done', value: await (tasks[name] as Task)(plan, input as never, report) };
   } catch (thrown) {
     // The original may have a cause that cannot be copied.
     const error = new Error(messageOf(thrown));

@@ -1,5 +1,6 @@
 // Worker threads for simulations. A simulation never yields, and a user's code may loop or exhaust its
 // memory, so each task has a limit, and a thread that exceeds it is replaced.
+import { setMaxListeners } from 'node:events';
 import type { Worker, WorkerOptions } from 'node:worker_threads';
 import { channel } from '../../../core/concurrent/channel.ts';
 import type { Plan } from '../../../core/run/run.ts';
@@ -7,8 +8,8 @@ import { listBuilds } from '../../../worlds/simulator/go/build.ts';
 import { type PoolSize, countPayingThreads } from './paying-threads.ts';
 import { watchTimeBudget } from './time-budget.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
-import type { Executor, ExecutorOptions, TaskEnding, TaskResult } from './executor.ts';
-import type { TaskMessage, Tasks } from './serve-tasks.ts';
+import type { Executor, ExecutorOptions, RunOptions, TaskEnding, TaskResult } from './executor.ts';
+import type { TaskMessage, TaskResponse, Tasks } from './serve-tasks.ts';
 
 /** The build finds the module of a thread only where `entryUrl` is the argument of `new Worker`. */
 type StartWorker = (options: WorkerOptions) => Worker;
@@ -19,11 +20,9 @@ export interface ThreadOptions extends ExecutorOptions {
   readonly budgetMs?: number | undefined;
 }
 
-interface TaskOptions {
+interface TaskOptions<Value> extends RunOptions<Value> {
   /** The CPU time of the task, as a multiple of a run's. Default: 1. */
   readonly budgetFactor?: number;
-  /** Whether it finishes despite an interruption. Default: false. */
-  readonly isEssential?: boolean;
 }
 
 type TaskValue<Task extends Tasks[string]> = Awaited<ReturnType<Task>>;
@@ -35,11 +34,13 @@ export interface ThreadExecutor<Table extends Tasks>
     name: Name,
     plan: Plan,
     input: Parameters<Table[Name]>[1],
-    options?: TaskOptions,
+    options?: TaskOptions<TaskValue<Table[Name]>>,
   ): Promise<TaskResult<TaskValue<Table[Name]>>>;
 }
 
-interface TaskLimits extends ExecutorOptions {
+interface TaskLimits extends RunOptions<never> {
+  /** When it aborts, the task is abandoned at once. */
+  readonly expired: AbortSignal;
   /** The CPU time that the task may take. */
   readonly budgetMs: number;
 }
@@ -54,8 +55,11 @@ const deadlineMs = 120_000;
 /** A program is slower, and its seed may wait twice for an outage to end. */
 const programDeadlineMs = 600_000;
 
-/** After an interruption, a short run may still finish. A resumed campaign repeats the others. */
-const interruptionGraceMs = 1500;
+/**
+ * After an interruption, tasks may go on and begin for this long, so that a short failure is still repeated
+ * and saved. With more, a command could not write its summary before the SIGKILL that follows SIGTERM.
+ */
+const interruptionGraceMs = 3000;
 
 /** Heap limit per thread in megabytes. A run needs tens of megabytes. */
 const heapMb = 1024;
@@ -102,11 +106,17 @@ export function createThreadExecutor<Table extends Tasks>(
   };
   grow();
   const timer = setInterval(grow, growthIntervalMs).unref();
+  const expiry = new AbortController();
+  const startGrace = (): void => void setTimeout(() => expiry.abort(), interruptionGraceMs).unref();
+  if (interrupted?.aborted === true) startGrace();
+  else interrupted?.addEventListener('abort', startGrace, { signal: expiry.signal });
+  setMaxListeners(max + 1, expiry.signal);
   const call: ThreadExecutor<Table>['call'] = async (name, plan, input, options = {}) => {
-    const { budgetFactor = 1, isEssential = false } = options;
+    const { budgetFactor = 1, onInterim } = options;
     const limits = {
       budgetMs: (budgetMs ?? getRunBudgetMs(plan)) * budgetFactor,
-      interrupted: isEssential ? undefined : interrupted,
+      expired: expiry.signal,
+      onInterim,
     };
     load.waiting++;
     await turns.receive();
@@ -126,10 +136,11 @@ export function createThreadExecutor<Table extends Tasks>(
     maxWorkers: max,
     countWorkers: () => size,
     waitForWorkers: async (awaited) => await sizesReached[awaited - 1]?.promise,
-    run: (plan) => call('run', plan, undefined as never),
+    run: (plan, options) => call('run', plan, undefined as never, options),
     call,
     async [Symbol.asyncDispose]() {
       clearInterval(timer);
+      expiry.abort();
       await Promise.all(threads.map((each) => each[Symbol.asyncDispose]()));
     },
   };
@@ -147,7 +158,7 @@ function createThread(startWorker: StartWorker): Thread {
   };
   return {
     async ask(task, limits) {
-      if (limits.interrupted?.aborted === true) return { kind: 'abandoned', wallMs: 0 };
+      if (limits.expired.aborted) return { kind: 'abandoned', wallMs: 0 };
       const startMs = performance.now();
       worker ??= startWorker({ resourceLimits: { maxOldGenerationSizeMb: heapMb } });
       const { ending, hasResponded } = await runTask(worker, task, limits);
@@ -163,21 +174,18 @@ function createThread(startWorker: StartWorker): Thread {
 function runTask(
   worker: Worker,
   task: object,
-  { budgetMs, interrupted }: TaskLimits,
+  { budgetMs, expired, onInterim }: TaskLimits,
 ): Promise<{ readonly ending: TaskEnding<unknown>; readonly hasResponded: boolean }> {
   return new Promise((resolve) => {
-    let graceTimer: NodeJS.Timeout | undefined;
-    const startGrace = (): void => {
-      graceTimer = setTimeout(() => settle({ kind: 'abandoned' }), interruptionGraceMs);
-    };
+    const abandon = (): void => settle({ kind: 'abandoned' });
     const settle = (ending: TaskEnding<unknown>, hasResponded = false): void => {
       cancelDeadline();
-      clearTimeout(graceTimer);
-      interrupted?.removeEventListener('abort', startGrace);
+      expired.removeEventListener('abort', abandon);
       worker.off('message', onMessage).off('error', onError).off('exit', onExit);
       resolve({ ending, hasResponded });
     };
-    const onMessage = (ending: TaskEnding<unknown>): void => settle(ending, true);
+    const onMessage = (response: TaskResponse): void =>
+      response.kind === 'interim' ? onInterim?.(response.value as never) : settle(response, true);
     const onError = (error: Error): void => settle({ kind: 'failed', error });
     const onExit = (code: number): void =>
       settle({
@@ -187,7 +195,7 @@ function runTask(
     const cancelDeadline = watchTimeBudget(worker, budgetMs, () =>
       settle({ kind: 'overdue', budgetMs }),
     );
-    interrupted?.addEventListener('abort', startGrace);
+    expired.addEventListener('abort', abandon);
     worker.on('message', onMessage).on('error', onError).on('exit', onExit);
     worker.postMessage({ ...task, builds: listBuilds() });
   });

@@ -30,7 +30,7 @@ import { getPlantedBug } from '../../../plan/bug.ts';
 import { formatRunCommand } from '../../../plan/command-line.ts';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
-import { evaluateExecution } from '../evaluate/evaluate-execution.ts';
+import { type JudgeListener, evaluateExecution } from '../evaluate/evaluate-execution.ts';
 import { createChecker } from '../../../plan/checker-options.ts';
 import { describeMachine } from '../machine-facts.ts';
 import { type Parts, loadParts } from '../../../plan/registry/parts.ts';
@@ -57,14 +57,14 @@ import { planProgram } from '../../../plan/program.ts';
 import type { SavedTest } from '../readers/read-test.ts';
 import { computeFingerprint } from '../../../plan/fingerprint.ts';
 
-export interface RunRequest extends TestRequest {
+export interface RunRequest extends TestRequest, Pick<JudgeListener, 'onSuspicion'> {
   readonly store: string;
   /** What the user has asked for, beyond what every run owes. Default: nothing. */
   readonly asked?: readonly Obligation[];
   /** Further metadata for `test.json`, such as the run that this one replays. */
   readonly facts?: Readonly<Record<string, Json>>;
-  /** The caller deletes the run if it is valid, so a valid run needs no reports. */
-  readonly dropsValid?: boolean;
+  /** Whether a run with these results gets its reports. Default: every run does. */
+  readonly needsReports?: (results: Results) => boolean;
   /** Called with what the run has recorded, before it is checked. */
   readonly onExecuted?: (execution: Execution) => void;
   /** Present if the seed has failed before. Its recorder must be the trace of the world. */
@@ -114,15 +114,8 @@ export async function executeRun(request: RunRequest, listener: RunListener): Pr
   await using claims = new AsyncDisposableStack();
   const recorded = await recordRun(request, listener, claims);
   request.onVerdict?.(recorded.run);
-  const { valid, findings } = recorded.run.results;
-  if (request.dropsValid === true && valid === 'valid' && findings === undefined) return recorded;
-  const { timeMs } = request.plan;
-  listener.onProgress?.({
-    ...checkingProgress,
-    elapsedMs: timeMs,
-    totalMs: timeMs,
-    message: 'writing the reports',
-  });
+  if (request.needsReports?.(recorded.run.results) === false) return recorded;
+  reportChecking(listener, request.plan, 'writing the reports');
   return await addReports(await completeCause(recorded, request, listener));
 }
 
@@ -208,12 +201,13 @@ export async function recordRun(
     // From here on, a full disk must not prevent the verdict from being shown.
     problems.push(...(await tryWriteArtifacts(directory, [test])));
     await markAsLocal(directory.path, planFile);
-    listener.onProgress?.({ ...checkingProgress, elapsedMs: plan.timeMs, totalMs: plan.timeMs });
+    reportChecking(listener, plan);
     // Ctrl-C during the workload asks for a verdict on the partial history; only a second one cancels
     // the check.
     const signal = recorded.cutShort === null ? listener.signal : undefined;
     const { asked = [] } = request;
-    return checkRun(plan, recorded, { directory, parts, asked, ...(signal && { signal }) });
+    const context = { directory, parts, asked, ...followJudge(request, listener) };
+    return checkRun(plan, recorded, { ...context, ...(signal && { signal }) });
   };
   const { execution, results: checked } = await evaluateDespiteError(
     (onRecorded) =>
@@ -315,15 +309,31 @@ function serializeOperations(operations: readonly PlannedOperation[]): Artifact 
   return { path: operationsFile, content: lines.join('') };
 }
 
-const checkingProgress = {
-  phase: 'checking',
-  opsPerSecond: 0,
-  ok: 0,
-  fail: 0,
-  info: 0,
-  mismatch: 0,
-  faults: [],
-} as const;
+/** Reports a step after the cluster has stopped. Without a message, it is the check of the history. */
+function reportChecking({ onProgress }: RunListener, { timeMs }: Plan, message?: string): void {
+  onProgress?.({
+    phase: 'checking',
+    elapsedMs: timeMs,
+    totalMs: timeMs,
+    opsPerSecond: 0,
+    ok: 0,
+    fail: 0,
+    info: 0,
+    mismatch: 0,
+    faults: [],
+    ...(message !== undefined && { message }),
+  });
+}
+
+function followJudge({ plan, onSuspicion }: RunRequest, listener: RunListener): JudgeListener {
+  return {
+    onSuspicion(summary) {
+      listener.onNote?.(`unconfirmed: ${maskSecrets(summary)}`);
+      onSuspicion?.(summary);
+    },
+    onRepetition: (number) => reportChecking(listener, plan, `control run ${number}, on new nodes`),
+  };
+}
 
 /**
  * Computes the results of an execution. The cluster has stopped, so checking may use every core.
@@ -336,6 +346,7 @@ export async function checkRun(
     parts,
     ...context
   }: Pick<CheckContext, 'signal'> &
+    JudgeListener &
     Pick<RunRequest, 'asked'> & { readonly directory: RunDirectory; readonly parts?: Parts },
 ): Promise<Results> {
   const found = parts ?? (await loadParts(plan));
