@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
-import type { Setup } from './toolchains.ts';
+import type { ManualSetup, Setup } from './toolchains.ts';
 
 /** What a project's GitHub workflow does. */
 export interface Workflow {
@@ -97,15 +97,26 @@ function formatTest({ system, store, isSimulated, dtest: source }: Workflow): re
 
 function formatSetup(setup: Setup): readonly string[] {
   if ('command' in setup) return [`- run: ${setup.command}`];
+  if ('check' in setup) return formatManualSetup(setup);
   const inputs = Object.entries(setup.inputs).map(([name, value]) => `    ${name}: '${value}'`);
   return [`- uses: actions/${setup.action}`, '  with:', ...inputs];
 }
 
+function formatManualSetup({ program, version, check }: ManualSetup): readonly string[] {
+  const name = `${program} ${version}`;
+  return formatOpenStep(name, check, `The build needs ${name}`);
+}
+
 function formatMissingProgram(program: string): readonly string[] {
-  const message = `::error::The nodes run ${program}. Install it in .github/workflows/dtest.yml.`;
-  return formatScript(JSON.stringify(`Install ${program}`), [
+  return formatOpenStep(program, `command -v ${shellQuote(program)}`, `The nodes run ${program}`);
+}
+
+/** The step fails unless the runner has a program, or the user installs it there. */
+function formatOpenStep(name: string, check: string, reason: string): readonly string[] {
+  const message = `::error::${reason}. Install it in .github/workflows/dtest.yml.`;
+  return formatScript(JSON.stringify(`Install ${name}`), [
     '# Open: install the version that you test.',
-    `command -v ${shellQuote(program)} || { echo ${shellQuote(message)}; exit 1; }`,
+    `${check} || { echo ${shellQuote(message)}; exit 1; }`,
   ]);
 }
 

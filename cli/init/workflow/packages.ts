@@ -59,9 +59,12 @@ function isInstallRoot(directory: string): boolean {
   );
 }
 
+/** Node.js 25 and later come without Corepack. The runner's image has a `yarn` in the way. */
+const installCorepack = 'npm install --global --force corepack';
+
 const installers: Readonly<Record<string, readonly string[]>> = {
-  'pnpm-lock.yaml': ['corepack enable', 'pnpm install'],
-  'yarn.lock': ['corepack enable', 'yarn install'],
+  'pnpm-lock.yaml': [installCorepack, 'corepack enable', 'pnpm install'],
+  'yarn.lock': [installCorepack, 'corepack enable', 'yarn install'],
   'package-lock.json': ['npm ci'],
 };
 

@@ -1,13 +1,22 @@
 /* Finds the programs that a runner needs, and the versions of the toolchains on this machine. */
-// cspell:ignore gradlew GOVERSION nohup rustc rustup temurin
+// cspell:ignore dumpversion gradlew GOVERSION nohup rustc rustup temurin
 import { basename } from 'node:path';
 import { execa } from 'execa';
 import { type ShellDialect, tokenizeShell } from '../../../core/host/shell-tokens.ts';
 
-/** What installs a toolchain: an action with its inputs, or a command. */
+/** What provides a toolchain: an action with its inputs, a command, or else the user. */
 export type Setup =
   | { readonly action: string; readonly inputs: Readonly<Record<string, string>> }
-  | { readonly command: string };
+  | { readonly command: string }
+  | ManualSetup;
+
+/** A toolchain that no action installs. The workflow only checks its version. */
+export interface ManualSetup {
+  readonly program: string;
+  readonly version: string;
+  /** A shell command that succeeds if the runner has that version. */
+  readonly check: string;
+}
 
 interface Toolchain {
   /** Matches the names of its programs. */
@@ -44,7 +53,7 @@ const toolchains: readonly Toolchain[] = [
     // Java 8 calls itself 1.8.
     version: /(?<=version "(?:1\.)?)(?!1\.)\d+/,
     install: (version) => ({
-      action: 'setup-java@v5',
+      action: 'setup-java@v6',
       inputs: { distribution: 'temurin', 'java-version': version },
     }),
   },
@@ -54,7 +63,39 @@ const toolchains: readonly Toolchain[] = [
     version: /\d+\.\d+\.\d+(?= )/,
     install: (version) => ({ command: `rustup default ${version}` }),
   },
+  {
+    programs: /^cmake$/,
+    versionCommand: ['cmake', '--version'],
+    version: /\d+\.\d+/,
+    install: (version) => ({
+      program: 'cmake',
+      version,
+      check: `cmake --version | grep -F 'version ${version}.'`,
+    }),
+  },
+  defineCompiler('cc', /^cc$/),
+  defineCompiler('c++', /^c\+\+$/),
 ];
+
+function defineCompiler(program: string, programs: RegExp): Toolchain {
+  return {
+    programs,
+    versionCommand: [program, '-dumpversion'],
+    version: /^\d+/,
+    install: (version) => ({
+      program,
+      version,
+      check: `${program} -dumpversion | grep -E '^${version}([.]|$)'`,
+    }),
+  };
+}
+
+/** Lists the compilers that these build tools call for a project's files. */
+export function listCompilers(tools: readonly string[], paths: readonly string[]): string[] {
+  if (!tools.some((tool) => ['cmake', 'make'].includes(tool))) return [];
+  const has = (extension: RegExp): boolean => paths.some((path) => extension.test(path));
+  return [...(has(/\.c$/) ? ['cc'] : []), ...(has(/\.(?:cc|cpp|cxx)$/) ? ['c++'] : [])];
+}
 
 export interface Toolchains {
   readonly setups: readonly Setup[];

@@ -145,3 +145,21 @@ it('creates the virtual environment of the nodes, and says if nothing fills it',
   const workflow = readFileSync(join(directory, '.github/workflows/dtest.yml'), 'utf8');
   expect(workflow).toContain('python-version');
 });
+
+it('checks that the runner has the compiler of this machine', async () => {
+  const directory = await createRepository('compiler', {
+    'package.json': manifest,
+    'pnpm-lock.yaml': '',
+    'dtest.tgz': '',
+    Makefile: '',
+    'kv.c': '',
+    'dtest.system.mjs': defineWith("command: './kv'"),
+  });
+  const { open, build } = await writeWorkflow({ directory, force: false });
+  expect(build[0]).toBe('npm install --global --force corepack');
+  expect(open).toEqual([expect.stringMatching(/^the build needs cc \d+, /u)]);
+  const check = readScripts(directory).find((script) => script.includes('The build needs cc'));
+  const run = (script: string) => execa('sh', ['-c', script], { reject: false });
+  expect(await run(check!)).toMatchObject({ exitCode: 0 });
+  expect(await run(`cc() { echo 4.2.1; }\n${check!}`)).toMatchObject({ exitCode: 1 });
+});

@@ -22,7 +22,13 @@ import {
 import { type Workflow, formatWorkflow } from './format-workflow.ts';
 import { chooseStore, exemptFromIgnoring, findRepository, ignoreStore, isIgnored } from './git.ts';
 import { findPackages } from './packages.ts';
-import { isOfToolchain, listPrograms, pinToolchains } from './toolchains.ts';
+import {
+  type Toolchains,
+  isOfToolchain,
+  listCompilers,
+  listPrograms,
+  pinToolchains,
+} from './toolchains.ts';
 
 export interface WorkflowOptions {
   readonly directory: string;
@@ -45,11 +51,7 @@ export interface WorkflowResult {
 /** Writes the workflow, keeps `store/` out of Git, and copies dtest unless the project depends on it. */
 export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowResult> {
   const { directory, force } = options;
-  const file = systemFileNames.find((name) => existsSync(join(directory, name)));
-  if (file === undefined)
-    throw new UsageError(
-      'expected dtest.system.ts in this directory, found none; run dtest init and dtest try first',
-    );
+  const file = findSystemFile(directory);
   const root = findRepository(directory) ?? directory;
   const path = join(root, '.github/workflows/dtest.yml');
   if (!force && existsSync(path))
@@ -76,15 +78,22 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
     .filter(isInProject)
     .map((each) => resolve(system.launch.cwd ?? directory, each));
   const environment = findVirtualEnvironment(ownPrograms);
+  const project = readProject(directory);
   const build = [
     ...packageCommands,
     ...(environment === undefined ? [] : listEnvironmentCommands(relative(directory, environment))),
-    ...(needsBuild ? findBuildCommands(readProject(directory)) : []),
+    ...(needsBuild ? findBuildCommands(project) : []),
   ];
   const tools = build.flatMap((command) => listPrograms(['sh', '-c', command]));
   const usesGo = (system.launch.go ?? system.launch.goClient) !== undefined;
-  const { setups, unpinned } = await pinToolchains(
-    ['node', ...(usesGo ? ['go'] : []), ...tools, ...started],
+  const toolchains = await pinToolchains(
+    [
+      'node',
+      ...(usesGo ? ['go'] : []),
+      ...tools,
+      ...listCompilers(tools, project.paths),
+      ...started,
+    ],
     directory,
   );
   const programs = started.filter(
@@ -95,7 +104,7 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
     ...(readTextFile(join(directory, file)).includes("'.env'") ? [join(directory, '.env')] : []),
   ];
   const open = [
-    ...describeMissingPrograms(programs, unpinned),
+    ...describeMissingPrograms(programs, toolchains),
     ...(environment === undefined || tools.includes('pip')
       ? []
       : [describeEmptyEnvironment(relative(directory, environment))]),
@@ -107,7 +116,7 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
     store,
     directory: relative(root, directory),
     isSimulated,
-    toolchains: setups,
+    toolchains: toolchains.setups,
     programs,
     build,
     dtest,
@@ -120,6 +129,14 @@ export async function writeWorkflow(options: WorkflowOptions): Promise<WorkflowR
     build,
     open,
   };
+}
+
+function findSystemFile(directory: string): string {
+  const file = systemFileNames.find((name) => existsSync(join(directory, name)));
+  if (file !== undefined) return file;
+  throw new UsageError(
+    'expected dtest.system.ts in this directory, found none; run dtest init and dtest try first',
+  );
 }
 
 interface DtestSource extends Pick<Workflow, 'dtest'> {
@@ -158,9 +175,15 @@ async function provideDtest(
 
 function describeMissingPrograms(
   programs: readonly string[],
-  unpinned: readonly string[],
+  { setups, unpinned }: Toolchains,
 ): string[] {
   return [
+    ...setups
+      .filter((each) => 'check' in each)
+      .map(
+        ({ program, version }) =>
+          `the build needs ${program} ${version}, which a runner may lack; install it in the step of that name`,
+      ),
     ...programs.map(
       (each) =>
         `the nodes run ${each}, which a runner may lack; install it in the step of that name`,
