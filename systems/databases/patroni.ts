@@ -1,3 +1,4 @@
+import { fetchDirectly } from './direct-http.ts';
 import { defineSystem } from '../custom/definition.ts';
 import type { Peer, StartingNode } from '../custom/peer.ts';
 import { defineProcedure, waitFor } from './procedure.ts';
@@ -49,7 +50,7 @@ const switchover = defineProcedure({
     let status = 0;
     let body = '';
     await waitFor('a standby that is fit to take over', async () => {
-      const response = await fetch(`${apiUrl(target)}/switchover`, {
+      const response = await fetchDirectly(`${apiUrl(target)}/switchover`, {
         method: 'POST',
         body: JSON.stringify({ leader: target.id }),
         signal: AbortSignal.timeout(30_000),
@@ -113,7 +114,7 @@ interface Status {
 }
 
 async function fetchStatus(node: Peer, signal: AbortSignal): Promise<Status> {
-  const response = await fetch(`${apiUrl(node)}/patroni`, { signal });
+  const response = await fetchDirectly(`${apiUrl(node)}/patroni`, { signal });
   return (await response.json()) as Status;
 }
 
@@ -156,8 +157,8 @@ function patroniConfig({
     watchdog: { mode: 'off' },
     bootstrap: {
       dcs: {
-        // In seconds. With the defaults, a failover takes half a minute.
-        ttl: 7,
+        // In seconds. Patroni 3.2 and later raise a shorter lease to this one.
+        ttl: 20,
         loop_wait: 1,
         retry_timeout: 3,
         synchronous_mode: settings.synchronous_mode !== 'off',

@@ -1,3 +1,4 @@
+import { fetchDirectly } from '../direct-http.ts';
 import { defineSystem } from '../../custom/definition.ts';
 import type { StartingNode } from '../../custom/peer.ts';
 import { consulClient } from './operations.ts';
@@ -30,7 +31,7 @@ export const consul = defineSystem({
   },
   files: (node) => ({ 'consul.json': JSON.stringify(buildConfig(node)) }),
   async leader({ url, signal }) {
-    const response = await fetch(`${url}/v1/status/leader`, { signal });
+    const response = await fetchDirectly(`${url}/v1/status/leader`, { signal });
     if (!response.ok) throw new Error(`${response.status} ${await response.text()}`);
     return (await response.json()) as string;
   },

@@ -2,6 +2,7 @@
  * HashiCorp has no Node.js client, so this one uses the HTTP API. The API does not document any
  * error as definite: a write has failed only if it was not sent, or if Consul responds `false`.
  */
+import { fetchDirectly } from '../direct-http.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../../core/json.ts';
 import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
@@ -100,7 +101,7 @@ function send(
   { method, key, query = '', body }: KvRequest,
 ): Promise<Response> {
   const resource = `${url}/v1/kv/${encodeURIComponent(key)}?${query}`;
-  return fetch(resource, { method, body: body ?? null, signal });
+  return fetchDirectly(resource, { method, body, signal });
 }
 
 async function parseBody(response: Response): Promise<unknown> {

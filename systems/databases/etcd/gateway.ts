@@ -1,7 +1,7 @@
-import { once } from 'node:events';
-import { type IncomingMessage, request } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { json, text } from 'node:stream/consumers';
 import type { Target } from '../../custom/peer.ts';
+import { sendDirectly } from '../direct-http.ts';
 
 type Member = Pick<Target, 'url' | 'signal'>;
 
@@ -58,10 +58,8 @@ export async function post(
   method: string,
   body: object,
 ): Promise<IncomingMessage> {
-  const sent = request(`${url}/v3/${method}`, { method: 'POST', signal });
-  // Errors after the headers are delivered to the reader of the body.
-  sent.on('error', () => undefined);
-  const [response] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage];
+  const request = { method: 'POST', body: JSON.stringify(body), signal };
+  const response = await sendDirectly(`${url}/v3/${method}`, request);
   if (response.statusCode === 200) return response;
   throw new Error(`${method}: ${String(response.statusCode)} ${await text(response)}`);
 }

@@ -10,7 +10,8 @@ export const patroniFindings: readonly DatabaseFinding[] = [
     summary:
       'Without a watchdog, the primary keeps committing while its Patroni hangs and a standby takes over.',
     source: 'https://access.crunchydata.com/documentation/patroni/latest/watchdog',
-    run: 'set --system patroni --rate 30 --read-ratio 0 --nemesis hang --nemesis-interval 28s --time 36s',
+    // The pause must outlast the lease of 20 s, and the promotion after it.
+    run: 'set --system patroni --rate 30 --read-ratio 0 --nemesis hang --nemesis-interval 50s --time 62s',
     trigger: '--set synchronous_mode=off',
     cure: '--set synchronous_mode=strict',
   },

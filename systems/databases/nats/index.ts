@@ -1,3 +1,4 @@
+import { fetchDirectly } from '../direct-http.ts';
 import { defineSystem } from '../../custom/definition.ts';
 import type { SetupTarget, StartingNode } from '../../custom/peer.ts';
 import { type JetStream, openJetStream } from './jetstream.ts';
@@ -20,7 +21,7 @@ export const nats = defineSystem<JetStream>({
   },
   files: (node) => ({ 'nats.conf': buildConfig(node) }),
   leader: async ({ host, ports, signal }) => {
-    const answer = await fetch(`http://${host}:${ports.http}/jsz`, { signal });
+    const answer = await fetchDirectly(`http://${host}:${ports.http}/jsz`, { signal });
     if (!answer.ok) throw new Error(`${answer.status} ${await answer.text()}`);
     const { meta_cluster: cluster } = (await answer.json()) as JetStreamInfo;
     return cluster?.leader;
