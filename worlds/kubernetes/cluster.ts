@@ -19,7 +19,7 @@ import { openEntry } from './entry.ts';
 import { type HelperImage, relayName } from './instrument.ts';
 import { type Kubectl, createKubectl } from './kubectl.ts';
 import { type Lifecycle, createLifecycle } from './lifecycle.ts';
-import { losesDataWithPod } from './manifest.ts';
+import { describeDataLoss, losesDataWithPod } from './manifest.ts';
 import { createNamespace, createNamespaceName, deleteNamespace } from './namespace.ts';
 import { type NamespaceState, type WatchedNode, watchNamespace } from './namespace-state.ts';
 import { createPodNetwork } from './network.ts';
@@ -29,7 +29,6 @@ import { type NodeContext, type NodeState, reconcileNode } from './reconciler.ts
 import { type Relay, createRelay, getRelayCommand } from './relay.ts';
 import { isContainerRunning, listContainerStatuses } from './resources.ts';
 import { rollOut } from './rollout.ts';
-import { findStorage } from './workloads.ts';
 
 export interface ClusterOptions {
   readonly context: string;
@@ -300,13 +299,7 @@ function listWarnings({ manifest: { workloads, entry } }: Deployment, run: World
       ? []
       : [`a benchmark connects to each pod, and not to ${formatObject(entry.service)}`];
   }
-  return workloads
-    .filter(({ object, role }) => findStorage(object) === 'container' && role?.kind !== 'replicas')
-    .filter(({ role }) => role?.hasFaults !== false)
-    .map(
-      ({ object }) =>
-        `${formatObject(object)} mounts no volume for data, so a node that is killed loses its files, as it would in a crash`,
-    );
+  return workloads.flatMap((workload) => describeDataLoss(workload) ?? []);
 }
 
 function describeDeployment(

@@ -2,6 +2,7 @@ import type { Readable, Writable } from 'node:stream';
 import { execa } from 'execa';
 import { getOs } from '../../core/host/platform.ts';
 import { killAfterExit } from '../../core/host/watchdog.ts';
+import { readPreferences } from './kuberc.ts';
 
 /** The user's kubectl, bound to one context and one namespace. */
 export interface Kubectl {
@@ -40,8 +41,6 @@ export class KubectlError extends Error {
 
 const defaultTimeoutMs = 60_000;
 const maxErrorLength = 4000;
-/** The user's kuberc file can add flags to every command, such as `--interactive` to `delete`. */
-const env = { KUBERC: 'off' };
 
 /**
  * Every call names the context and the namespace, so that `kubectl config use-context` in another
@@ -50,13 +49,15 @@ const env = { KUBERC: 'off' };
 export function createKubectl(context: string, namespace: string): Kubectl {
   if (context === '') throw new Error('expected the name of a kubectl context, got an empty one');
   const scope = [`--context=${context}`, `--namespace=${namespace}`];
+  const { env, deleteFlags } = readPreferences();
   // In its own process group, kubectl does not receive the Ctrl-C after which dtest still needs it.
   const common = { reject: false, env, detached: getOs() !== 'win32' } as const;
   return {
     context,
     namespace,
     async run(args, { input = '', timeoutMs = defaultTimeoutMs, signal } = {}) {
-      const result = await execa('kubectl', [...scope, ...args], {
+      const flags = args[0] === 'delete' ? deleteFlags : [];
+      const result = await execa('kubectl', [...scope, ...args, ...flags], {
         ...common,
         input,
         timeout: timeoutMs,

@@ -4,6 +4,7 @@ import { allowHelperTraffic } from './instrument.ts';
 import {
   type Expectations,
   type Workload,
+  describeDataLoss,
   losesDataWithPod,
   readManifest,
   replaceImage,
@@ -190,4 +191,11 @@ it.each([
 it('only stateless replicas may lose an emptyDir', () => {
   expect(losesDataWithPod(readOnly(application, expectRoles({}, 7000)))).toBe(false);
   expect(losesDataWithPod(readOnly(application, expectRoles({ kind: 'server' }, 7000)))).toBe(true);
+});
+
+it('warns that an eviction erases the emptyDir of a server', () => {
+  const describeRole = (role: Parameters<typeof expectRoles>[0]) =>
+    describeDataLoss(readOnly(application, expectRoles(role, 7000)));
+  expect(describeRole({})).toBeUndefined();
+  expect(describeRole({ kind: 'server' })).toContain('delete-pod and evict erase');
 });

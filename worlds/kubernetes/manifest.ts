@@ -190,6 +190,18 @@ export function losesDataWithPod({ object, role }: Workload): boolean {
   return role?.kind !== 'replicas' && findStorage(object) === 'pod';
 }
 
+/** Warns of the faults that erase a node's files although dtest allows them. */
+export function describeDataLoss({ object, role }: Workload): string | undefined {
+  if (role?.kind === 'replicas' || role?.hasFaults === false) return undefined;
+  const name = formatObject(object);
+  const storage = findStorage(object);
+  if (storage === 'pod')
+    return `${name} mounts only volumes that end with their pod, such as an emptyDir, so delete-pod and evict erase a node's files, as a real eviction would`;
+  return storage === 'container'
+    ? `${name} mounts no volume for data, so a node that is killed loses its files, as it would in a crash`
+    : undefined;
+}
+
 /** Replaces the image of the node's container, and of every container in its pod that shares it. */
 export function replaceImage(workload: Workload, image: string): Workload {
   const { object, container } = workload;
