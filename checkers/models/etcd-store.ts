@@ -117,7 +117,7 @@ export function readRange({ keys }: EtcdState, options: JsonObject): JsonObject 
   const shown = to !== '' && limit > 0 ? names.slice(0, limit) : names;
   const found = shown.map((name): JsonObject => {
     const { value, modRevision, version } = keys[name] as EtcdValue;
-    const isHidden = to !== '' && options.KeysOnly === true;
+    const isHidden = options.KeysOnly === true;
     return { Key: name, Value: isHidden ? {} : value, ModRevision: modRevision, Version: version };
   });
   return { KVs: found, Count: names.length };

@@ -30,6 +30,12 @@ it.each<[JsonObject, boolean]>([
   expect(next).toEqual(isAllowed ? [state] : []);
 });
 
+it('hides the value of a single key under KeysOnly', () => {
+  const request = { Type: 'range', Range: { Start: 'k', KeysOnly: true } };
+  const { Range: range } = applyEtcdRequest(state, request).response;
+  expect(range).toEqual({ KVs: [{ Key: 'k', Value: {}, ModRevision: 2, Version: 1 }], Count: 1 });
+});
+
 /** Transactions on 8 keys all time out, half of them without an effect. One read then shows the store. */
 function generateOutage(seed: number, length: number): readonly TimedOperation[] {
   const rng = rngOf(seed, 'outage');

@@ -21,6 +21,11 @@ it.for<[Json, Json, string[]]>([
   expect(listFields(before, after)).toEqual(fields);
 });
 
+it('names the field in which many items differ', () => {
+  const list = (on: boolean) => Array.from({ length: 44 }, (_, id) => ({ id, on }));
+  expect(new Set(listFields(list(true), list(false)))).toEqual(new Set(['on']));
+});
+
 it('noise hides only its own field of its own operation', () => {
   const answers = [accept({ hits: 1, size: 1 }), accept({ hits: 2, size: 1 })];
   const compare = (operation: string) =>

@@ -127,7 +127,7 @@ function compare(before: Json | undefined, after: Json | undefined, field: strin
   );
 }
 
-/** Pairing takes quadratic time. */
+/** Pairing takes quadratic time, so an item is compared with only so many of the sorted others. */
 const maxPairedItems = 30;
 
 /** Pairs each item that has changed with the most similar one. */
@@ -138,10 +138,11 @@ function compareLists(
 ): Difference[] {
   const gone = subtract(before, after, toText);
   const added = [...subtract(after, before, toText)];
-  if (gone.length !== added.length || gone.length > maxPairedItems)
-    return [{ field, before, after }];
+  if (gone.length !== added.length) return [{ field, before, after }];
   return gone.flatMap((item) => {
-    const options = added.map((other) => compare(item ?? undefined, other ?? undefined, field));
+    const options = added
+      .slice(0, maxPairedItems)
+      .map((other) => compare(item ?? undefined, other ?? undefined, field));
     const best = options.reduce((one, each) => (each.length < one.length ? each : one));
     added.splice(options.indexOf(best), 1);
     return best;

@@ -30,6 +30,17 @@ describe('a start of a simulated node', () => {
     });
   });
 
+  it('shows its own clock in Temporal, and one version of Node.js', async () => {
+    const found = await simulateProbes(({ n1 }) =>
+      n1.ask(() => [
+        Temporal.Now.instant().epochMilliseconds - Date.now(),
+        Temporal.Now.plainDateISO().toString() === new Date().toISOString().slice(0, 10),
+        navigator.userAgent === `Node.js/${Number.parseInt(process.versions.node, 10)}`,
+      ]),
+    );
+    expect(found).toEqual([0, true, true]);
+  });
+
   it('takes all time and randomness from the seed', async () => {
     const draw = (seed: number) =>
       simulateProbes(

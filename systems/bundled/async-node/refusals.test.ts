@@ -43,7 +43,6 @@ describe('a simulated node refuses what would reach the real machine', () => {
     'used Atomics.wait': () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 1),
     'used Atomics.waitAsync': () =>
       Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0).value,
-    'used Temporal.Now.instant': () => String(Temporal.Now.instant()),
     'used assert.rejects': ({ require }) =>
       require('assert')
         .rejects(Promise.reject(new Error()))

@@ -7,6 +7,8 @@ import { ComposeError } from './compose-error.ts';
 export interface ComposeModel {
   readonly name: string;
   readonly services: Readonly<Record<string, ServiceModel>>;
+  /** Compose 5.8 runs these on a schedule, and dtest does not. */
+  readonly jobs?: Mapping;
   readonly volumes: Readonly<Record<string, Mapping | null>>;
   readonly networks: Readonly<Record<string, Mapping | null>>;
   readonly secrets: Readonly<Record<string, FileDefinition | null>>;

@@ -44,8 +44,8 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns one warning for each key of the enabled services that dtest does not apply, and for each
- * mount that reaches the host itself.
+ * Returns one warning for each key of the enabled services that dtest does not apply, for each job,
+ * and for each mount that reaches the host itself.
  */
 export function listWarnings(project: ProjectContext): readonly string[] {
   const services = Object.keys(project.model.services)
@@ -71,7 +71,10 @@ export function listWarnings(project: ProjectContext): readonly string[] {
       .filter(reachesHost)
       .map(({ source = '' }) => `${name} mounts ${source}, through which it can act on the host`),
   );
-  return [...unapplied.sort(), ...exposed];
+  const jobs = Object.keys(project.model.jobs ?? {}).map(
+    (name) => `the Compose key \`jobs.${name}\` is not applied: dtest runs only services`,
+  );
+  return [...unapplied.sort(), ...jobs, ...exposed];
 }
 
 function listUnappliedKeys(service: ServiceModel, project: ProjectContext): readonly string[] {

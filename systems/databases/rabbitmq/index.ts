@@ -49,7 +49,7 @@ export const rabbitmq = defineSystem<Rabbitmq>({
     },
     cluster_partition_handling: {
       choice: ['pause_minority', 'autoheal', 'ignore'],
-      description: 'How nodes handle a network partition.',
+      description: 'How nodes handle a network partition. RabbitMQ 4.3 and later ignore it.',
     },
   },
   command: rabbitmqStartCommand,

@@ -107,6 +107,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
     'mkfifo queue; echo sent > queue & cat queue; wait; rm queue',
     'cat <(echo one) - <<< two; trap "echo caught" USR1; kill -USR1 $$',
     "printf '#!/usr/bin/env sh\\necho $0 $1' > script; chmod +x script; ./script a; rm script",
+    'ln -s /bin/true alias; LD_SHOW_AUXV=1 ./alias | grep alias; rm alias', // cspell:ignore AUXV
     'cp /bin/echo copy; ./copy copied; rm copy',
   ])('runs the script %s', (script) => expectSameAsLinux('bash', '-c', script));
 

@@ -1,6 +1,6 @@
 // Everything that reads the time, the time zone or the locale. A node lives in UTC and speaks en-US.
 import type { Platform } from '../../platform.ts';
-import { createRefused, refuseOtherMembers } from '../../program/refusals.ts';
+import { refuseOtherMembers } from '../../program/refusals.ts';
 import type { Host } from '../host.ts';
 import { defineLazily } from './borrow.ts';
 
@@ -24,8 +24,21 @@ export function installClocks({ wallMs, nowMs }: Host, refuse: Platform['refuse'
   const original: object = Intl;
   defineLazily({ Intl: () => simulateIntl(original as Methods, wallMs) });
   // Node.js can be built without Temporal.
-  if (typeof Temporal === 'object')
-    Reflect.set(Temporal, 'Now', createRefused('Temporal.Now', refuse));
+  if (typeof Temporal === 'object') Object.assign(Temporal.Now, simulateTemporalNow(wallMs));
+}
+
+function simulateTemporalNow(wallMs: () => number): typeof Temporal.Now {
+  const instant = (): Temporal.Instant => Temporal.Instant.fromEpochMilliseconds(wallMs());
+  const zoned = (zone: Temporal.TimeZoneLike = 'UTC'): Temporal.ZonedDateTime =>
+    instant().toZonedDateTimeISO(zone);
+  return {
+    instant,
+    timeZoneId: () => 'UTC',
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone) => zoned(zone).toPlainTime(),
+  };
 }
 
 function simulateDate(wallMs: () => number): DateConstructor {

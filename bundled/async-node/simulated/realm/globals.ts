@@ -44,7 +44,7 @@ export function installGlobals(host: Host, refuse: Platform['refuse']): void {
     Request: () => httpMessages().Request,
     Response: () => httpMessages().Response,
     crypto: () => createWebCrypto(host, refuse),
-    navigator: () => ({ hardwareConcurrency: 1, language: 'en-US', userAgent: 'Node.js/24' }),
+    navigator: () => ({ hardwareConcurrency: 1, language: 'en-US', userAgent: 'Node.js/26' }),
   });
   Math.random = () => host.random();
   removeBackgroundWork(refuse);

@@ -1,3 +1,4 @@
+// cspell:ignore EXECFN
 import { fromName } from '../../linux/abi.ts';
 import { fail, refuse } from '../../linux/errors.ts';
 import { RegularFile, permissions } from '../../linux/files/inodes.ts';
@@ -11,6 +12,8 @@ export interface BinaryFile {
 }
 
 export interface ElfExecutable extends Executable {
+  /** What was passed to `execve`. A program with many names finds its own in this (`AT_EXECFN`). */
+  readonly path: string;
   readonly program: BinaryFile;
   /** The dynamic linker. */
   readonly interpreter: BinaryFile | undefined;
@@ -34,7 +37,7 @@ export function findExecutable(
   if (runner !== undefined) {
     if (depth > maxNestedScripts) fail('ELOOP');
     const words = [runner, argument.trim(), path].filter(Boolean);
-    return findExecutable(place, runner, [...words, ...args.slice(1)], depth + 1);
+    return { ...findExecutable(place, runner, [...words, ...args.slice(1)], depth + 1), path };
   }
   if (machMagics.includes(start.slice(0, 4)))
     refuse(`a program for macOS (${fromName(file.getPath())}; build it for Linux)`);
@@ -42,6 +45,7 @@ export function findExecutable(
   const program = readBinary(file);
   const { interpreter } = program.binary;
   return {
+    path,
     program,
     interpreter: interpreter === undefined ? undefined : readBinary(findFile(place, interpreter)),
     args,

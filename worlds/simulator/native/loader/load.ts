@@ -106,13 +106,13 @@ function getProtection({ flags }: Segment): number {
 /** Stores the arguments, the environment and the auxiliary vector. Returns the stack pointer. */
 function fillStack(
   { memory }: Image,
-  { program, interpreter, args, environment, rng }: ProgramLayout,
+  { path: givenPath, program, interpreter, args, environment, rng }: ProgramLayout,
   base: number,
 ): number {
   const strings = [
     Buffer.from(drawBytes(16, rng)).toString('latin1'),
     processor.platformName,
-    program.file.getPath(),
+    givenPath,
     ...args,
     ...environment,
   ];
