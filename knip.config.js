@@ -7,6 +7,7 @@ export default {
     'scripts/perf/checkers/check-process.ts',
     'scripts/perf/command/parse-lines.ts',
     'scripts/perf/compare/*.ts',
+    'scripts/perf/long-run/registers.system.ts',
     'scripts/docs/schema-types.ts',
     'docker/images/build.ts',
     'cli/testing/install.ts',

@@ -2,8 +2,8 @@
 // stores differ in what they promise of transactions, queues and locks. In such a workload, a violation
 // that a weaker guarantee allows is therefore a doubt, which one declaration settles either way. The
 // same holds in any run for the lease of a lock, if the client does not send it.
-import { isFaultEvent } from '../core/history/event.ts';
 import type { History } from '../core/history/history.ts';
+import { listFaultEvents } from '../core/history/read-history.ts';
 import type { Plan } from '../core/run/run.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload } from '../core/workload/workload.ts';
@@ -59,11 +59,8 @@ function listCandidates(
 ): (readonly [option: string, value: string])[] {
   return options.flatMap((option) => {
     const { values = [], needsFault = false } = weakerGuarantees[option] ?? {};
-    return needsFault && !hasFault(history) ? [] : values.map((value) => [option, value] as const);
+    return needsFault && listFaultEvents(history).length === 0
+      ? []
+      : values.map((value) => [option, value] as const);
   });
-}
-
-function hasFault(history: History): boolean {
-  for (const event of history.events()) if (isFaultEvent(event)) return true;
-  return false;
 }

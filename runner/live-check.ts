@@ -1,5 +1,6 @@
 import { models } from '../checkers/models/index.ts';
-import { historyOf } from '../core/history/history.ts';
+import { type History, historyOf } from '../core/history/history.ts';
+import { listKeyGroups } from '../core/history/read-history.ts';
 import { isMonitored } from '../core/cluster/incarnation.ts';
 import type { TimeRange } from '../core/run/run.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
@@ -7,6 +8,7 @@ import { listFaultWindows } from './faults/fault-windows.ts';
 import { checkLeaderReports } from './leader-reports/check.ts';
 import { hasCrashed } from './monitor.ts';
 import type { RunContext } from './run-context.ts';
+import type { Test } from './test.ts';
 import { startLiveCheck } from './early-stop.ts';
 
 // These checks run between operations, so a hard history must not delay the load for long. The
@@ -57,7 +59,7 @@ export async function isRunViolated(context: RunContext): Promise<boolean> {
     (await hasCrashed(nodes, context)) ||
     (await checkLeaderReports(context))?.valid === 'invalid' ||
     // A check that throws does so again at the end of the run.
-    (await isHistoryViolated(context).catch(() => false));
+    (await isAnyKeyViolated(context).catch(() => false));
   return isViolated && !isFaultChanging(context);
 }
 
@@ -89,14 +91,11 @@ async function hasSilentNodeCrashed(context: RunContext): Promise<boolean> {
   return silent.length > 0 && (await hasCrashed(silent, context));
 }
 
-/** Open operations count as indeterminate. */
-async function isHistoryViolated({
-  test: { plan, workload },
-  recorder,
-}: RunContext): Promise<boolean> {
+/** Checks the history so far, or the part of it with some keys. Open operations count as indeterminate. */
+async function isHistoryViolated({ plan, workload }: Test, part: History): Promise<boolean> {
   const checker = workload.checker(plan);
   if (!checker.isIrrevocable) return false;
-  const events = recorder.since(0);
+  const events = [...part.events()];
   const context = { maxSteps: maxStepsPerCheck, isPrefix: true };
   const verdict = await checker.check(historyOf(events), context);
   if (verdict.valid !== 'invalid' || !checker.isIrrevocable(verdict)) return false;
@@ -106,6 +105,14 @@ async function isHistoryViolated({
   return !needsStream || events.some(startLiveCheck(checker));
 }
 
+async function isAnyKeyViolated({ test, recorder }: RunContext): Promise<boolean> {
+  for (const group of listKeyGroups(recorder.history())) {
+    if (await isHistoryViolated(test, group)) return true;
+  }
+  return false;
+}
+
+/** Of a long history, each check takes one group of keys, and moves on once the workload has replaced them. */
 async function watchHistory(
   context: RunContext,
   signal: AbortSignal,
@@ -118,15 +125,19 @@ async function watchHistory(
   const isStreamEnough =
     plan.failFast === true && checker.stream && worldTraits[plan.world].hasVirtualTime;
   if (!checker.isIrrevocable || isStreamEnough) return false;
+  let checkedGroups = 0;
   for (let intervalMs = plan.failFast === true ? 0 : firstCheckMs; ;) {
     await clock.sleep(Math.max(minIntervalMs, intervalMs), signal);
     if (signal.aborted) return false;
     const startMs = recorder.nowNs() / 1e6;
-    const isViolated = await isHistoryViolated(context);
+    const [group, next] = listKeyGroups(recorder.history()).slice(checkedGroups);
+    const isViolated = group !== undefined && (await isHistoryViolated(test, group));
+    if (next !== undefined) checkedGroups++;
     // The cost is zero in virtual time, and inflated on a busy machine.
     const costMs = recorder.nowNs() / 1e6 - startMs;
     if (costMs >= minPauseMs) pauses.push({ fromMs: startMs, toMs: startMs + costMs });
     if (isViolated) return true;
-    intervalMs = Math.min(Math.max(startMs / 10, costMs / checkingShare), startMs);
+    const usualMs = next === undefined ? startMs / 10 : 0;
+    intervalMs = Math.min(Math.max(usualMs, costMs / checkingShare), startMs);
   }
 }

@@ -8,10 +8,10 @@ import type {
   Outcome,
 } from '../core/history/event.ts';
 import type { FaultCounts } from '../core/workload/generator.ts';
-import { type History, historyOf } from '../core/history/history.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import { reasonOf } from '../core/history/reason.ts';
 import { maskData } from '../core/secrets/mask.ts';
+import { type Paging, EventLog } from '../core/history/event-log.ts';
 import type { EventSink } from './test.ts';
 
 /** What the two events of an operation have in common. */
@@ -22,7 +22,7 @@ export interface Call {
   readonly stage: OpStage | undefined;
 }
 
-/** Assigns each event its index and time, and stores it in memory and in the sink. */
+/** Assigns each event its index and time, and stores it in the history and in the sink. */
 export interface Recorder {
   /** Nanoseconds since the run's start. */
   readonly nowNs: () => number;
@@ -41,26 +41,29 @@ export interface Recorder {
     readonly mismatch: number;
   };
   readonly countFaults: () => FaultCounts;
-  history(): History;
-  /** Returns the events from this index on. */
+  /** The number of events so far. */
+  countEvents(): number;
+  history(): EventLog;
+  /** Returns the events from this index on. They must fit into memory. */
   since(index: number): readonly HistoryEvent[];
 }
 
 /** The sink of a recorder whose events are not part of the run's history. */
 export const noSink: EventSink = { append: () => undefined, flush: () => Promise.resolve() };
 
-/** Creates the recorder of a run's history. */
+/** Creates the recorder of a run's history. Without `paging`, all events stay in the heap. */
 export function createRecorder(
   sink: EventSink,
   clock: Clock,
   onEvent: (event: HistoryEvent) => void = () => undefined,
+  paging?: Paging,
 ): Recorder {
   const startNs = clock.nowNs();
-  const events: HistoryEvent[] = [];
+  const events = new EventLog(paging);
   const counts = { ok: 0, fail: 0, info: 0, mismatch: 0 };
   let faults: FaultCounts = { injected: 0, healed: 0 };
   const keep = <Kept extends HistoryEvent>(event: Kept): Kept => {
-    events.push(event);
+    events.append(event);
     sink.append(event);
     onEvent(event);
     return event;
@@ -113,8 +116,9 @@ export function createRecorder(
     countFaults: () => faults,
     flush: () => sink.flush(),
     counts,
-    history: () => historyOf(events),
-    since: (index) => events.slice(index),
+    countEvents: () => events.length,
+    history: () => events,
+    since: (index) => events.since(index),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Clock } from '../core/time/clock.ts';
+import type { Paging } from '../core/history/event-log.ts';
 import type { HistoryEvent } from '../core/history/event.ts';
 import type { OpenLoadBalancer } from '../core/system/load-balancer.ts';
 import type { Nemesis, StatusSample } from '../core/faults/nemesis.ts';
@@ -29,6 +30,8 @@ export interface EventSink {
   append(event: HistoryEvent): void;
   /** Resolves when all appended events are durable. */
   flush(): Promise<void>;
+  /** Takes the events of a long run out of the heap. Default: they all stay there. */
+  readonly paging?: Paging | undefined;
 }
 
 /** The current phase of a run. */

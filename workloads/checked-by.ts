@@ -8,6 +8,8 @@ import { checkAsCache, checkAsRegular } from '../checkers/weak-registers.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import { assertKnown } from '../core/options/nearest.ts';
 import type { Guarantee, Workload, WorkloadOptions } from '../core/workload/workload.ts';
+import { checkInKeyGroups } from '../checkers/key-groups.ts';
+import { createModel } from '../checkers/models/index.ts';
 
 export type Checking = Pick<Workload, 'checker' | 'checkerSpec' | 'guarantee'>;
 
@@ -88,9 +90,25 @@ export function checkedByModel(
   model: NonNullable<CheckerOptions['model']>,
   name = 'linearizable',
 ): Checking {
+  const checking = checkedBy(name, () => ({ model }));
   return {
-    ...checkedBy(name, () => ({ model })),
+    ...checking,
+    checker: name === 'linearizable' ? checkEachKey(checking.checker, model) : checking.checker,
     checkerSpec: { name, model: typeof model === 'string' ? model : model.name, extraOptions: [] },
+  };
+}
+
+/** Lets a checker of a model take a long history in parts, if the model's keys are independent. */
+function checkEachKey(
+  create: Checking['checker'],
+  model: NonNullable<CheckerOptions['model']>,
+): Checking['checker'] {
+  return (options) => {
+    const { init } = options.checkerOptions ?? {};
+    return checkInKeyGroups(
+      create(options),
+      createModel(model, init === undefined ? {} : { init }),
+    );
   };
 }
 
@@ -130,7 +148,7 @@ export function checkedAsRegisters(model: string): Checking {
       if (options.checkerOptions?.staleReads === 'followers') return freshLeader;
       return findWeakRegister(options)?.guarantee ?? checking.guarantee?.(options) ?? {};
     },
-    checker(options) {
+    checker: checkEachKey((options) => {
       const { checksMismatches = false, checkerOptions: given = {} } = options;
       const checker = checking.checker(options);
       if (given.staleReads === 'followers') {
@@ -143,7 +161,7 @@ export function checkedAsRegisters(model: string): Checking {
       if (!checksMismatches || 'failedCas' in given || given.staleReads === 'allow') return checker;
       const checkerOptions = { ...given, failedCas: 'assert' } as const;
       return checkMismatches(checker, checking.checker({ ...options, checkerOptions }));
-    },
+    }, model),
   };
 }
 
@@ -170,8 +188,11 @@ function linearizableOr(
     checkerOptions?.staleReads === 'allow';
   return {
     checkerSpec: { name: 'linearizable', model, extraOptions: ['staleReads'] },
-    checker: (options) =>
-      isWeak(options) ? weaken(checker(options), getCheckerOptions(options)) : checker(options),
+    checker: checkEachKey(
+      (options) =>
+        isWeak(options) ? weaken(checker(options), getCheckerOptions(options)) : checker(options),
+      model,
+    ),
     guarantee: (options) => (isWeak(options) ? weaker : {}),
   };
 }

@@ -7,7 +7,7 @@ import { openSource } from '../../histories/check/history-source.ts';
 import { readTestRecord } from '../../histories/formats/test-record.ts';
 import { toRunDirectory } from '../../results/run-directory.ts';
 import { listSentOperations } from '../../runner/schedule/explicit-plan.ts';
-import { type SavedRun, openHistoryFile } from '../shared/runs/open-run.ts';
+import { type SavedRun, loadHistoryFile } from '../shared/runs/open-run.ts';
 import { getFileOrigin } from '../shared/saved-data/trust.ts';
 import { isFile } from '../../results/kinds.ts';
 
@@ -24,8 +24,7 @@ export async function openCopiedHistory(path: string): Promise<SavedRun | undefi
   const { plan, dtest, hasListedOperations } = record;
   if (!Object.hasOwn(worldTraits, plan.world) || !Array.isArray(plan.faults))
     throw new UsageError(`expected a world and faults in the first line of ${path}, got none`);
-  const events = [...openHistoryFile(source.path).events()];
-  const history = { events: () => events };
+  const history = loadHistoryFile(source.path);
   const sent = { plan, history, statusSamples: [], mainEndNs: 1e6 * plan.timeMs };
   return {
     directory: toRunDirectory(resolve(path)),

@@ -5,6 +5,7 @@ import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { getPlannedOperations, withFaults } from '../../runner/shrink/plan-parts.ts';
 import { type SavedRun, readStatusSamples } from '../shared/runs/open-run.ts';
 import type { Procedure } from '../../runner/procedure.ts';
+import { listFaultEvents } from '../../core/history/read-history.ts';
 
 /** An early stop cut the last faults short, and the next failover may be slower. */
 export const minSlackMs = 1500;
@@ -46,7 +47,7 @@ export function countMainOperations(operations: readonly PlannedOperation[]): nu
  * because a race with the fault needs the full rate.
  */
 function addSlack(plan: Plan, { history }: RecordedRun, endMs: number): Plan {
-  const change = [...history.events()].findLast(
+  const change = listFaultEvents(history).findLast(
     ({ phase, timeNs }) => ['begin', 'heal'].includes(phase) && timeNs / 1e6 < endMs,
   );
   if (change === undefined) return plan;

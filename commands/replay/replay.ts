@@ -1,7 +1,7 @@
 import { decide } from '../../core/verdict/decision.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
-import { listSentOperations } from '../../runner/schedule/explicit-plan.ts';
+import { countSentOperations } from '../../runner/schedule/explicit-plan.ts';
 import type { LostFault } from '../../runner/schedule/schedule.ts';
 import type { Recurrence } from '../../runner/verdict/rates.ts';
 import { type Interval, wilsonInterval } from '../../runner/verdict/confidence.ts';
@@ -41,7 +41,6 @@ import { openFile } from './history-source.ts';
 import { type ReplayChoices, findHistoryOption, replayOptions } from './options.ts';
 import { findRecurrence } from './recurrence.ts';
 import { type Series, createRepeater } from './repeater.ts';
-import { countMainOperations } from './repetition.ts';
 import { type ReplaySource, openSaved } from './saved-source.ts';
 import { writeSchedule } from './schedule-file.ts';
 
@@ -252,8 +251,8 @@ function describeSearch(
   ];
 }
 
-function countUnsent({ sent }: ReplaySource, { run, plan, stats }: RunResult): number {
-  if (plan.operations === undefined) return 0;
+function countUnsent({ sent, isGenerated }: ReplaySource, { run, plan, stats }: RunResult): number {
+  if (plan.operations === undefined && !(isGenerated === true && plan.ops === sent)) return 0;
   const mainEndNs = Math.round(1e6 * stats.durationMs);
-  return Math.max(0, sent - countMainOperations(listSentOperations({ ...run, mainEndNs })));
+  return Math.max(0, sent - countSentOperations({ ...run, mainEndNs }));
 }

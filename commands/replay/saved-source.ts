@@ -8,7 +8,11 @@ import { worldTraits } from '../../core/cluster/world-traits.ts';
 import type { Target } from '../../diagnosis/bugs/attempts.ts';
 import { findRemembered } from '../../diagnosis/bugs/matching.ts';
 import { findScript } from '../../diagnosis/reproduction.ts';
-import { type Repetition, listSentOperations } from '../../runner/schedule/explicit-plan.ts';
+import {
+  type Repetition,
+  countSentOperations,
+  createGeneratedPlan,
+} from '../../runner/schedule/explicit-plan.ts';
 import { systems } from '../../systems/index.ts';
 import type { BugFile } from '../shared/bugs/bug-file.ts';
 import {
@@ -35,7 +39,7 @@ import { type WorldChooser, chooseWorld } from '../../plan/worlds/worlds.ts';
 import { describeOtherProcessor } from './compare-inputs.ts';
 import { type Drop, moveToSystem, moveToWorld, removeUnsupportedFaults } from './convert-plan.ts';
 import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
-import { countMainOperations, planRepetition, readRecordedRun } from './repetition.ts';
+import { planRepetition, readRecordedRun } from './repetition.ts';
 import { applySchedule } from './schedule-file.ts';
 import { buildWithProgress, planProgram } from '../../plan/program.ts';
 import {
@@ -44,6 +48,8 @@ import {
 } from '../../worlds/simulator/native/program-files.ts';
 import { withScript } from '../../runner/shrink/plan-parts.ts';
 import { getProcedure } from '../../runner/procedure.ts';
+import { count } from '../../reports/format.ts';
+import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 
 /** The bug that a replay looks for. */
 export interface FollowedBug extends Target {
@@ -61,6 +67,8 @@ export interface ReplaySource extends Repetition {
   readonly parts: Parts;
   /** How many operations the record has in its main phase. */
   readonly sent: number;
+  /** Whether they are too many to list, so that the workload generates as many again. */
+  readonly isGenerated?: boolean;
   /** The plan of the first repetition, if the saved seed determines it. */
   readonly seeded?: Plan | undefined;
   /** Plans the further repetitions of a remembered bug. */
@@ -84,6 +92,9 @@ export function assertPlanTrusted(plan: Plan, source: ReplaySource, options: Rep
   const origin = source.saved?.origin ?? queueOrigin;
   assertValuesTrusted(plan, source.parts.system, { ...options, origin });
 }
+
+/** A plan that lists this many operations needs about 200 MB while it is converted and saved. */
+const maxListedOperations = 500_000;
 
 interface OpenOptions {
   /** The run, if it is only a history file. */
@@ -118,14 +129,8 @@ export async function openSaved(
   const geography = distance === undefined ? old.geography : parseGeography(options, world.name);
   const settings = listChosenSettings(old, system);
   const plan = changeSettings({ ...admitted, settings, geography }, system, options, drop);
-  const changes = (options.set ?? []).filter((each) => {
-    const [name, value] = parseSetting(each);
-    const before = old.settings[name];
-    return name in plan.settings && before !== value && !before?.includes(mask);
-  });
-  if (!isDeepStrictEqual(geography, old.geography)) changes.push(`the distance ${distance}`);
+  const changes = listChanges(old, plan, options);
   const { nemesisFile } = options;
-  if (nemesisFile !== undefined) changes.push(`the faults of ${nemesisFile}`);
   if (isOtherSystem) changes.unshift(system.name);
   const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
   await buildWithProgress(system, world.name, onNote);
@@ -157,9 +162,11 @@ export async function openSaved(
     saved.results.verdict,
     selectBug(saved, address.bugNumber)?.cause?.violation.summary,
   );
+  const sent = countSentOperations(recorded);
+  const isGenerated = sent > maxListedOperations && plan.operations === undefined;
   const listed = await convert(
     script === undefined
-      ? planRepetition(getProcedure(parts.workload), recorded, saved.results.valid === 'invalid')
+      ? planReplay(recorded, parts, { isGenerated, hasFailed: saved.results.valid === 'invalid' })
       : { plan: withScript(plan, script), losses: [] },
   );
   const isChanged = changes.length > 0;
@@ -170,12 +177,39 @@ export async function openSaved(
   if (listed.plan.operations?.length === 0 && !(hasSameSeed && options.times === 1)) {
     throw new UsageError(`expected operations in ${saved.directory.path}, its history has none`);
   }
-  const sent = countMainOperations(listSentOperations(recorded));
+  if (isGenerated && !(usesSeed && options.times === 1)) notes.push(describeGenerated(sent));
   const isConverted = isOtherSystem || (nemesisFile ?? distance) !== undefined;
   const rates = await readRates(saved, options.store);
   const followed = await followBug(saved, address.bugNumber, system, rates);
-  const changed = { isChanged, isConverted, hasFileChanged };
+  const changed = { isChanged, isConverted, hasFileChanged, isGenerated };
   return { ...listed, ...changed, parts, seeded, sent, notes, saved, rates, followed };
+}
+
+/** Names what the flags change of a saved plan, apart from its system. */
+function listChanges(old: Plan, plan: Plan, options: ReplayChoices): string[] {
+  const changes = (options.set ?? []).filter((each) => {
+    const [name, value] = parseSetting(each);
+    const before = old.settings[name];
+    return name in plan.settings && before !== value && !before?.includes(mask);
+  });
+  if (!isDeepStrictEqual(plan.geography, old.geography))
+    changes.push(`the distance ${options.rtt ?? options.regions}`);
+  if (options.nemesisFile !== undefined) changes.push(`the faults of ${options.nemesisFile}`);
+  return changes;
+}
+
+function planReplay(
+  recorded: RecordedRun,
+  { workload }: Parts,
+  { isGenerated, hasFailed }: Readonly<Record<'isGenerated' | 'hasFailed', boolean>>,
+): Repetition {
+  return isGenerated
+    ? createGeneratedPlan(recorded)
+    : planRepetition(getProcedure(workload), recorded, hasFailed);
+}
+
+function describeGenerated(operations: number): string {
+  return `the run has too many operations to list, so the workload generates ${count(operations)} from its seed, under the recorded faults`;
 }
 
 async function followBug(

@@ -51,6 +51,12 @@ export function tuneForSimulation(): void {
   optimizeLater();
 }
 
+/** A long history passes through the heap again and again. By default, its garbage could grow to three times the live data. */
+export function tuneForLongHistory(): void {
+  if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;
+  setFlagsFromString('--heap-growing-percent=50');
+}
+
 /** Leaves TurboFan to the hottest functions, in work that takes seconds and spreads over thousands of them. */
 export function optimizeLater(): void {
   if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;

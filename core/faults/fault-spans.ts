@@ -3,8 +3,9 @@
 import type { Link } from '../cluster/cluster.ts';
 import type { NodeId } from '../cluster/node-id.ts';
 import type { Tally } from '../cluster/real-node.ts';
-import { type FaultEvent, isFaultEvent } from '../history/event.ts';
+import type { FaultEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
+import { listFaultEvents } from '../history/read-history.ts';
 import { type Json, isObject } from '../json.ts';
 import type { AmbushStep } from './ambush.ts';
 
@@ -75,9 +76,7 @@ export function decodeFaults(events: Iterable<FaultEvent>): FaultSpan[] {
 
 /** Lists all faults of a history, without holding its operations in memory. */
 export function listFaultSpans(history: History): FaultSpan[] {
-  const events: FaultEvent[] = [];
-  for (const event of history.events()) if (isFaultEvent(event)) events.push(event);
-  return decodeFaults(events);
+  return decodeFaults(listFaultEvents(history));
 }
 
 /** Lists the faults without those that could not be injected. */

@@ -1,5 +1,6 @@
 import { type HistoryEvent, isFaultEvent } from './event.ts';
-import { type History, historyOf } from './history.ts';
+import type { History } from './history.ts';
+import { filterHistory } from './read-history.ts';
 
 /** The clients of a run. A plan is one. */
 export interface ClientCounts {
@@ -20,5 +21,5 @@ export function removeEchoReads(history: History, clients: ClientCounts | undefi
   if (clients?.echoClients === undefined) return history;
   const isEchoRead = (event: HistoryEvent): boolean =>
     !isFaultEvent(event) && event.stage === undefined && isEchoClient(event.process, clients);
-  return historyOf([...history.events()].filter((event) => !isEchoRead(event)));
+  return filterHistory(history, (event) => !isEchoRead(event));
 }

@@ -1,10 +1,16 @@
-import { type HistoryEvent, type OpEvent, isFaultEvent } from './event.ts';
+import { type FaultEvent, type HistoryEvent, type OpEvent, isFaultEvent } from './event.ts';
 
 /**
  * The events of a run, in order. It may not fit into memory, so iterate over it and do not copy it.
  */
 export interface History {
   events(): Iterable<HistoryEvent>;
+  /** @internal Spares `listFaultEvents` a pass over the operations. */
+  faultEvents?(): readonly FaultEvent[];
+  /** @internal Yields at least the events of a period, for `selectPeriod`. */
+  eventsAround?(fromNs: number, toNs: number): Iterable<HistoryEvent>;
+  /** @internal See `listKeyGroups`. */
+  keyGroups?(): readonly History[];
 }
 
 /** Wraps an array of events as a history. */

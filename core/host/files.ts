@@ -176,6 +176,12 @@ export async function truncateInside(
   await truncate(target, lengthBytes);
 }
 
+/** Opens a new file for reading and writing, on the file system of a directory. It vanishes when it is closed. */
+export function openUnnamedFile(directory: string): number {
+  using draft = createDraftInside(directory);
+  return openSync(draft.path, 'wx+', 0o600);
+}
+
 /** A private place at which a file is made before it gets its name. Disposing of it removes what is left. */
 export interface Draft extends Disposable {
   /** Where to create the file. Nothing is there yet. */

@@ -39,6 +39,8 @@ export interface Checker {
   check(history: History, context?: CheckContext): Promise<Verdict> | Verdict;
   /** @internal Whether no later event can excuse this invalid verdict. Absent if the checker cannot tell. */
   readonly isIrrevocable?: (verdict: Verdict) => boolean;
+  /** @internal Whether `check` holds only some keys of a long history in memory at a time. */
+  readonly areKeysIndependent?: boolean;
   /** @internal Checks a history incrementally. Absent if the checker needs the whole history. */
   stream?(context?: CheckContext): CheckStream;
 }

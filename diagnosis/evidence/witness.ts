@@ -1,6 +1,6 @@
-import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { History, Operation } from '../../core/history/history.ts';
-import { type FaultSpan, decodeFaults } from '../../core/faults/fault-spans.ts';
+import { readOperations } from '../../core/history/read-history.ts';
+import { type FaultSpan, listFaultSpans } from '../../core/faults/fault-spans.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { type Cause, listLinkedFaults } from '../../core/verdict/cause.ts';
@@ -85,7 +85,7 @@ export function formatViolationId(partAt: number, { id }: Violation): string {
   return `${partAt}.${id}`;
 }
 
-/** Looks up the operations and faults of one violation of a part. It reads the history twice. Only the quoted one takes `causes`. */
+/** Looks up the operations and faults of one violation of a part. It reads the history again. Only the quoted one takes `causes`. */
 export function resolveViolation(
   part: Verdict,
   violation: Violation,
@@ -93,8 +93,7 @@ export function resolveViolation(
   causes: readonly Cause[] = [],
 ): Counterexample {
   const { anomaly, summary, node = null } = violation;
-  const faultEvents: FaultEvent[] = [];
-  const referenced = findReferenced(history, violation.references, faultEvents);
+  const referenced = findReferenced(history, violation.references);
   const neighbors = collectNeighbors(history, referenced);
   const { members: selected, followed } = addDependencies(violation, referenced, neighbors);
   const members = selected.map((each) => ({
@@ -108,7 +107,7 @@ export function resolveViolation(
     isEssential(each) ? (operations[at] ?? []) : [],
   );
   const [key = null, otherKey] = new Set(operations.map((each) => parseName(each.key)));
-  const faults = decodeFaults(faultEvents).filter(({ status }) => status !== 'skipped');
+  const faults = listFaultSpans(history).filter(({ status }) => status !== 'skipped');
   // A cause without an ID is recognized by its summary.
   const linkedIds = causes
     .filter(({ violation: { id, summary: saved } }) =>
@@ -132,34 +131,16 @@ export function resolveViolation(
 }
 
 /** Visits each operation when it is complete, without retaining it, because a history may not fit in memory. */
-export function visitOperations(
-  history: History,
-  visit: (operation: Operation) => void,
-  faultEvents: FaultEvent[] = [],
-): void {
-  const open = new Map<number, OpEvent>();
-  for (const event of history.events()) {
-    if (isFaultEvent(event)) faultEvents.push(event);
-    else if (event.phase === 'invoke') open.set(event.process, event);
-    else {
-      const invoke = open.get(event.process);
-      open.delete(event.process);
-      if (invoke !== undefined) visit({ invoke, complete: event });
-    }
-  }
-  for (const invoke of open.values()) visit({ invoke });
+export function visitOperations(history: History, visit: (operation: Operation) => void): void {
+  for (const operation of readOperations(history)) visit(operation);
 }
 
-function findReferenced(
-  history: History,
-  references: readonly Reference[],
-  faultEvents: FaultEvent[],
-): Member[] {
+function findReferenced(history: History, references: readonly Reference[]): Member[] {
   const found = new Map<Reference, Operation>();
   const visit = (record: Operation): void => {
     for (const each of references) if (each.matches(record)) found.set(each, record);
   };
-  visitOperations(history, visit, faultEvents);
+  visitOperations(history, visit);
   return references.flatMap((reference) => {
     const { fallback, relevance, label, note } = reference;
     const record = found.get(reference) ?? fallback;

@@ -2,9 +2,10 @@
 import { type FaultAction, getFaultAction } from '../../core/faults/fault-action.ts';
 import { type FaultSpan, isActiveWithin } from '../../core/faults/fault-spans.ts';
 import { findRespondingNode } from '../../core/history/history.ts';
+import { selectPeriod } from '../../core/history/read-history.ts';
 import type { TimedEvent } from '../../core/run/timeline.ts';
-import { visitOperations } from '../evidence/witness.ts';
-import { type Scene, getEndNs } from '../scene.ts';
+import type { Scene } from '../scene.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import {
   type FailedCallEvent,
   type Incident,
@@ -36,7 +37,6 @@ export class Recording {
   /** In the order of their starts. */
   readonly processes: readonly Process[];
   readonly #scene: Scene;
-  #responsesNs: Map<string | undefined, number[]> | undefined;
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -54,9 +54,10 @@ export class Recording {
 
   /** Whether a node that was started at one time had yet to respond to a client at another. */
   isStarting(node: string, startNs: number, atNs: number): boolean {
-    this.#responsesNs ??= this.#listResponses();
-    const responsesNs = this.#responsesNs.get(node) ?? [];
-    return atNs - startNs < maxStartNs && !responsesNs.some((ns) => ns > startNs && ns <= atNs);
+    if (atNs - startNs >= maxStartNs) return false;
+    return !selectPeriod(this.#scene.history, startNs, atNs).some(
+      (event) => event.timeNs > startNs && isResponseOf(node, event),
+    );
   }
 
   /** Finds the fault that has killed a process, damaged a file or failed a call. No fault causes an exit. */
@@ -85,19 +86,12 @@ export class Recording {
       ({ end }) => end?.kind === 'power' && end.node === node && end.timeNs === timeNs,
     );
   }
+}
 
-  #listResponses(): Map<string | undefined, number[]> {
-    const responsesNs = new Map<string | undefined, number[]>();
-    visitOperations(this.#scene.history, (operation) => {
-      const { phase, reason } = operation.complete ?? {};
-      if (phase !== 'ok' && reason !== 'refused' && reason !== 'mismatch') return;
-      const node = findRespondingNode(operation);
-      const own = responsesNs.get(node) ?? [];
-      responsesNs.set(node, own);
-      own.push(getEndNs(operation));
-    });
-    return responsesNs;
-  }
+function isResponseOf(node: string, event: OpEvent): boolean {
+  const { phase, reason } = event;
+  const isResponse = phase === 'ok' || reason === 'refused' || reason === 'mismatch';
+  return isResponse && findRespondingNode({ invoke: event, complete: event }) === node;
 }
 
 function listProcesses(events: readonly TimedEvent[]): Process[] {

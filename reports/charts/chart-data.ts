@@ -6,6 +6,8 @@ import { count, duration, plural, rate } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { ReportInput } from '../records.ts';
 import { listPeriods } from '../run-tables.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { type EvidenceRegion, findEvidenceRegions } from '../operations/evidence-regions.ts';
 import {
   type FaultBand,
   type Band,
@@ -62,8 +64,12 @@ export function getAllOperations(run: ReportInput): ChartData {
   return run.plan?.echoClients === undefined ? getChartData(run) : gather(run);
 }
 
-/** Returns whether latency figures count an operation: it succeeded or timed out. */
+/** Returns whether latency figures count an operation: it is in the sample, and succeeded or timed out. */
 export function hasLatency({ seen }: ChartData, at: number): boolean {
+  return seen.isSampled[at] === 1 && isOkOrTimeout(seen, at);
+}
+
+export function isOkOrTimeout(seen: Observations, at: number): boolean {
   return seen.outcome[at] === ok || seen.timedOut[at] === 1;
 }
 
@@ -74,13 +80,12 @@ export function getCountedServiceMs({ seen, timeoutMs }: ChartData, at: number):
 }
 
 function gather(run: ReportInput): ChartData {
-  const seen = observe(run.history);
+  const seen = observe(run.history, undefined, createEvidenceTest(run));
   const { plan } = run;
-  const cut = seen.total - seen.length;
   const name = shorten(run.name, 60);
   const clauses = [
     ...(plan === undefined ? [name] : describePlan(name, plan)),
-    ...(cut > 0 ? [`first ${count(seen.length)} of ${count(seen.total)} operations`] : []),
+    ...(seen.stride > 1 ? [`sample of 1 in ${count(seen.stride)} operations`] : []),
   ];
   const bands = buildFaultBands(seen.faults, seen.lastNs);
   const { durationMs, loadMs = durationMs, periods } = run.results.stats;
@@ -118,6 +123,21 @@ function gather(run: ReportInput): ChartData {
     toPosition: (timeS) => toAxisPosition(timeS, idlePeriods),
     line: clauses.join(', '),
   };
+}
+
+/** The timeline of a page shows what happened this long before and after a violation. */
+const evidenceMarginNs = 50e6;
+
+/** Returns a test for the operations that a sample must keep: those on a violated key, and those around a violation. */
+function createEvidenceTest(run: ReportInput): (invoke: OpEvent, endNs: number) => boolean {
+  let regions: readonly EvidenceRegion[] | undefined;
+  return ({ key, timeNs }, endNs) =>
+    (regions ??= findEvidenceRegions(run)).some(
+      (region) =>
+        (timeNs <= region.toNs && endNs >= region.fromNs && region.key === String(key)) ||
+        Math.abs(timeNs - region.focusToNs) <= evidenceMarginNs ||
+        region.blamed.some(({ callNs }) => callNs === timeNs),
+    );
 }
 
 /** Marks where the figures of a run come from, and the time that is in none of them. */

@@ -4,7 +4,7 @@ import { type Operation, historyOf, operationsOf } from '../../core/history/hist
 import { sampleRun } from '../testing/sample-run.ts';
 import { buildRunCharts } from './all.ts';
 import { buildFaultBands, listLaneNames, placeLabel } from './fault-bands.ts';
-import { latencyMs, observe } from './observations.ts';
+import { type Observations, latencyMs, observe, ok } from './observations.ts';
 import { divideIntoWindows } from './windows.ts';
 
 const run = sampleRun({ ops: 3000 });
@@ -65,8 +65,32 @@ describe('the chart data of a history', () => {
     expect(latencyMs(seen, 0)).toBe(80);
   });
 
-  it('counts operations beyond its limit without storing them', () => {
-    expect(observe(run.history, 10)).toMatchObject({ total: operations.length, length: 10 });
+  it('has a sample of a long history, which counts each outcome to within its stride', () => {
+    const all = observe(run.history);
+    const seen = observe(run.history, 500);
+    expect(seen.total).toBe(operations.length);
+    expect(seen.length).toBeLessThanOrEqual(500);
+    const countIn = (each: Observations, op: string, outcome: number): number =>
+      each.stride *
+      each.isSampled.filter(
+        (isSampled, at) =>
+          isSampled && each.ops[each.op[at]!] === op && each.outcome[at] === outcome,
+      ).length;
+    for (const op of all.ops)
+      expect(Math.abs(countIn(seen, op, ok) - countIn(all, op, ok))).toBeLessThan(seen.stride);
+    seen.ordinal.forEach((ordinal, at) =>
+      expect(latencyMs(seen, at)).toBe(latencyMs(all, ordinal)),
+    );
+  });
+
+  it('keeps the slowest operation and the evidence in a sample', () => {
+    const wanted = operations.slice(-40, -30).map(({ invoke }) => invoke);
+    const seen = observe(run.history, 500, (invoke) => wanted.includes(invoke));
+    const getServiceNs = ({ invoke, complete = invoke }: Operation) =>
+      complete.timeNs - invoke.timeNs;
+    const kept = Array.from(seen.ordinal, (ordinal) => operations[ordinal]!);
+    expect(kept.map(({ invoke }) => invoke)).toEqual(expect.arrayContaining(wanted));
+    expect(Math.max(...kept.map(getServiceNs))).toBe(Math.max(...operations.map(getServiceNs)));
   });
 
   it('limits the number of distinct operation types', () => {

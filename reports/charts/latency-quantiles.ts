@@ -6,6 +6,7 @@ import {
   describeFaultBands,
   getCountedServiceMs,
   hasLatency,
+  isOkOrTimeout,
 } from './chart-data.ts';
 import {
   type Windows,
@@ -52,18 +53,26 @@ export function buildQuantileChart(subject: ChartData): ChartDefinition {
 
 function seriesOf(subject: ChartData, windows: Windows): Series[] {
   const { seen, counted, toPosition } = subject;
-  const windowOf = (at: number): number =>
-    hasLatency(subject, at) ? windows.windowOf(toPosition(columnAt(seen.callNs, at) / 1e9)) : -1;
-  const sorted = sortByWindow(counted, windows.count, windowOf, (at) =>
-    getCountedServiceMs(subject, at),
-  );
+  const sort = (includes: (at: number) => boolean): readonly Float64Array[] =>
+    sortByWindow(
+      counted,
+      windows.count,
+      (at) => (includes(at) ? windows.windowOf(toPosition(columnAt(seen.callNs, at) / 1e9)) : -1),
+      (at) => getCountedServiceMs(subject, at),
+    );
+  const sorted = sort((at) => hasLatency(subject, at));
+  // A sample would miss the maximum.
+  const sortWithOutliers = (): readonly Float64Array[] =>
+    seen.stride === 1 ? sorted : sort((at) => isOkOrTimeout(seen, at));
   const x = sorted.map((_, window) => roundTime(windows.middleS(window)));
   const series = quantiles.map(({ mark, fraction }): Series => ({
     label: mark,
     mark,
     drawn: 'line',
     x,
-    y: sorted.map((values) => findQuantile(values, fraction)),
+    y: (fraction === 1 ? sortWithOutliers() : sorted).map((values) =>
+      findQuantile(values, fraction),
+    ),
   }));
   const delays = findMaxDelays(subject, windows);
   if (delays.every((delay) => delay < minDrawnDelayMs)) return series;

@@ -1,6 +1,7 @@
 import { type FaultEvent, type Key, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { History } from '../../core/history/history.ts';
 import { reasonOf } from '../../core/history/reason.ts';
+import { type Choice, sampleOperations } from './sample-operations.ts';
 
 /**
  * Operation outcomes. `open` never completed, and `mismatch` is a `fail` with a definite negative
@@ -14,14 +15,20 @@ export const open = 3;
 export const mismatch = 4;
 
 /**
- * A history reduced to columns of 31 bytes per operation, in order of invocation. Events are not
- * kept, because the history may not fit in memory.
+ * A history reduced to columns of 36 bytes per operation, in order of invocation. Events are not
+ * kept, because the history may not fit in memory. Of a long history, the columns have a sample.
  */
 export interface Observations {
-  /** Number of operations in the history, including those beyond the limit of the columns. */
+  /** Number of operations in the history, including those that the columns lack. */
   readonly total: number;
   /** Number of operations in the columns. */
   readonly length: number;
+  /** How many operations each one in the sample stands for. */
+  readonly stride: number;
+  /** 0 for an operation that is present only because it stands out. Rates and quantiles must not count it. */
+  readonly isSampled: Uint8Array;
+  /** Its position among all operations of the history. */
+  readonly ordinal: Uint32Array;
   /** The due time, or the invocation time if there is none. */
   readonly dueNs: Float64Array;
   /** When it was invoked. */
@@ -42,18 +49,33 @@ export interface Observations {
   readonly lastNs: number;
 }
 
-/** Further operations are counted but not drawn, which keeps the columns near 500 MB. */
-const maxOperations = 1 << 24;
+/** With more, the columns and the sorting for the charts would take over a hundred megabytes. */
+const maxOperations = 500_000;
 /** Maximum number of distinct operation types. The rest share the last name. */
 const maxOps = 200;
 /** Maximum number of distinct keys. */
 const maxKeys = 1 << 20;
 
 /**
- * Collects the times and outcomes of a history's operations into columns for charts, in one pass.
+ * Collects the times and outcomes of a history's operations into columns for charts. A history with more than `bound`
+ * is read again for a sample, to which the operations that satisfy `isEvidence` are added.
  */
-export function observe(history: History, bound = maxOperations): Observations {
-  const columns = growingColumns(bound);
+export function observe(
+  history: History,
+  bound = maxOperations,
+  isEvidence: (invoke: OpEvent, endNs: number) => boolean = () => false,
+): Observations {
+  const all = collect(history, (ordinal) => (ordinal < bound ? 'sampled' : undefined));
+  if (all.total <= bound) return { ...all, stride: 1 };
+  const { stride, getChoice } = sampleOperations(history, all.total, bound, isEvidence);
+  return { ...collect(history, getChoice), stride };
+}
+
+function collect(
+  history: History,
+  getChoice: (ordinal: number) => Choice | undefined,
+): Omit<Observations, 'stride'> {
+  const columns = growingColumns();
   const pending = new Map<number, number>();
   const faults: FaultEvent[] = [];
   let total = 0;
@@ -63,9 +85,10 @@ export function observe(history: History, bound = maxOperations): Observations {
     if (isFaultEvent(event)) {
       faults.push(event);
     } else if (event.phase === 'invoke') {
+      const choice = getChoice(total);
+      if (choice === undefined) pending.delete(event.process);
+      else pending.set(event.process, columns.add(event, total, choice));
       total += 1;
-      const at = columns.add(event);
-      if (at >= 0) pending.set(event.process, at);
     } else {
       const at = pending.get(event.process);
       if (at === undefined) continue;
@@ -76,7 +99,7 @@ export function observe(history: History, bound = maxOperations): Observations {
   return { ...columns.finish(), total, faults, lastNs };
 }
 
-function growingColumns(bound: number) {
+function growingColumns() {
   let length = 0;
   let dueNs = new Float64Array(1024);
   let callNs = new Float64Array(1024);
@@ -85,6 +108,8 @@ function growingColumns(bound: number) {
   let timedOut = new Uint8Array(1024);
   let op = new Uint8Array(1024);
   let key = new Uint32Array(1024);
+  let ordinal = new Uint32Array(1024);
+  let isSampled = new Uint8Array(1024);
   const names = new Map<string, number>();
   const keys = new Map<Key, number>();
   const grow = (): void => {
@@ -96,11 +121,12 @@ function growingColumns(bound: number) {
     timedOut = grown(timedOut, new Uint8Array(size));
     op = grown(op, new Uint8Array(size));
     key = grown(key, new Uint32Array(size));
+    ordinal = grown(ordinal, new Uint32Array(size));
+    isSampled = grown(isSampled, new Uint8Array(size));
   };
   return {
-    /** Returns the index of the operation, or -1 if the columns are full. */
-    add(event: OpEvent): number {
-      if (length >= bound) return -1;
+    /** Returns the index of the operation. */
+    add(event: OpEvent, position: number, choice: Choice): number {
       if (length === dueNs.length) grow();
       dueNs[length] = event.dueNs ?? event.timeNs;
       callNs[length] = event.timeNs;
@@ -108,6 +134,8 @@ function growingColumns(bound: number) {
       outcome[length] = open;
       op[length] = numberOfName(names, event.op);
       key[length] = event.key === undefined ? 0 : numberOfKey(keys, event.key);
+      ordinal[length] = position;
+      isSampled[length] = choice === 'sampled' ? 1 : 0;
       return length++;
     },
     complete(at: number, event: OpEvent): void {
@@ -126,6 +154,8 @@ function growingColumns(bound: number) {
       ops: [...names.keys()],
       key: key.subarray(0, length),
       keys,
+      ordinal: ordinal.subarray(0, length),
+      isSampled: isSampled.subarray(0, length),
     }),
   };
 }

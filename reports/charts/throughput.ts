@@ -54,11 +54,11 @@ function seriesOf(subject: ChartData, windows: Windows): Series[] {
   const byOutcome = outcomes.map(() => new Uint32Array(windows.count));
   for (let at = 0; at < counted; at++) {
     const outcome = columnAt(seen.outcome, at);
-    if (outcome === open) continue;
+    if (outcome === open || seen.isSampled[at] === 0) continue;
     const window = windows.windowOf(subject.toPosition(columnAt(seen.endNs, at) / 1e9));
     const ofKind = outcome === ok ? byKind[rowOf(columnAt(seen.op, at))] : undefined;
     for (const row of [byOutcome[outcome], ofKind]) {
-      if (row !== undefined && window >= 0) row[window] = (row[window] ?? 0) + 1;
+      if (row !== undefined && window >= 0) row[window] = (row[window] ?? 0) + seen.stride;
     }
   }
   const loadEnd = subject.toPosition(subject.loadEndS);

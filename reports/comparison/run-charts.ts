@@ -107,9 +107,12 @@ function windowMetrics(subject: ChartData, windows: Windows): WindowMetrics {
       (at) => getLatencyMs(subject, at),
     );
   const latencies = sortLatencies((at) => hasLatency(subject, at));
+  const successes = sortLatencies((at) => seen.isSampled[at] === 1 && seen.outcome[at] === ok);
   return {
-    rate: sortLatencies((at) => columnAt(seen.outcome, at) === ok).map(({ length }, window) =>
-      windows.middleS(window) > endS ? null : roundValue(length / windows.lengthS(window)),
+    rate: successes.map(({ length }, window) =>
+      windows.middleS(window) > endS
+        ? null
+        : roundValue((length * seen.stride) / windows.lengthS(window)),
     ),
     p99Ms: latencies.map((values) => findQuantile(values, 0.99)),
   };

@@ -1,4 +1,4 @@
-import { operationsOf } from '../../core/history/history.ts';
+import { selectPeriod } from '../../core/history/read-history.ts';
 import { apiOps } from '../../core/api/description.ts';
 import { describeFault } from '../../core/faults/fault-spans.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -19,6 +19,7 @@ import { describeOddResponse } from './oddities.ts';
 import { type Scene, isLocated } from '../../diagnosis/scene.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 
 const maxOtherViolations = 3;
 
@@ -84,7 +85,10 @@ function describeInvariant({ violation, rule }: Scene): string[] {
 /** The workload `api` sends one request at a time, so the last one is the suspect of a crash. */
 function describeLastWrite({ history, toNs, plan }: Scene): string[] {
   if (plan?.concurrency !== 1) return [];
-  const last = operationsOf(history).findLast(({ invoke }) => invoke.timeNs <= toNs)?.invoke;
+  let last: OpEvent | undefined;
+  for (const event of selectPeriod(history, -Infinity, toNs)) {
+    if (event.phase === 'invoke') last = event;
+  }
   return last?.op === apiOps.write && isString(last.value)
     ? [`The last request was ${last.value}`]
     : [];

@@ -62,7 +62,10 @@ export function operationBlock(run: ReportInput, limit = maxOperations): Operati
   const subject = getAllOperations(run);
   const regions = findEvidenceRegions(run);
   const chosen = selectOperations(subject.seen, { regions, bands: subject.bands, limit });
-  const written = write(run, chosen);
+  const written = write(
+    run,
+    chosen.indexes.map((at) => columnAt(subject.seen.ordinal, at)),
+  );
   return {
     ...written.tables,
     columns: written.columns,
@@ -88,7 +91,7 @@ function totalsOf({ seen, endS }: ChartData): number[] {
   for (let at = 0; at < seen.length; at++) {
     const fraction = columnAt(seen.callNs, at) / 1e9 / endS;
     const interval = Math.min(intervalCount - 1, Math.floor(fraction * intervalCount));
-    totals[interval] = (totals[interval] ?? 0) + 1;
+    totals[interval] = (totals[interval] ?? 0) + columnAt(seen.isSampled, at) * seen.stride;
   }
   return totals;
 }
@@ -97,8 +100,10 @@ function describeSelection(subject: ChartData, { indexes, rules }: OperationSele
   const { seen } = subject;
   const all = describeOperationCount(subject);
   if (rules.length === 0) return `All ${all} are in this page.`;
-  const cut = seen.length < seen.total ? ` Of the first ${count(seen.length)}:` : ' Kept were';
-  return `${count(indexes.length)} of ${all} are in this page.${cut} ${rules.join('; ')}. Rates and quantiles count all of them.`;
+  const shown = `${count(indexes.length)} of ${all} are in this page.`;
+  if (seen.stride === 1)
+    return `${shown} Kept were ${rules.join('; ')}. Rates and quantiles count all of them.`;
+  return `${shown} They come from a sample of 1 in ${count(seen.stride)}, with the slowest operations and those of a violation. Of that sample: ${rules.join('; ')}.`;
 }
 
 function blamedIn({ blamed }: EvidenceRegion, placeOf: ReadonlyMap<string, number>): number[] {
@@ -109,7 +114,7 @@ function nameOf(process: number, callNs: number): string {
   return `${String(process)} ${String(callNs)}`;
 }
 
-function write({ history }: ReportInput, { indexes }: OperationSelection) {
+function write({ history }: ReportInput, ordinals: Uint32Array) {
   const tables = tablesOf();
   const rows: Row[] = [];
   const open = new Map<number, Row>();
@@ -118,7 +123,7 @@ function write({ history }: ReportInput, { indexes }: OperationSelection) {
     if (isFaultEvent(event)) continue;
     if (event.phase === 'invoke') {
       open.delete(event.process);
-      if (indexes[rows.length] === ordinal++) {
+      if (ordinals[rows.length] === ordinal++) {
         const row: Row = { invoke: event };
         rows.push(row);
         open.set(event.process, row);

@@ -28,7 +28,7 @@ export function joinModules(entry: string, read: (url: string) => string): strin
 }
 
 const imports = /^import\s*\{([^}]*)\}\s*from\s*["'](\.[^"']+)["'];$/gmu;
-const exports = /^export (?=(?:async function|function|const) (\w+))/gmu;
+const exports = /^export (?=(?:async function|function\*?|const) (\w+))/gmu;
 
 /** Converts a module to a function body that returns its exports. */
 function bodyOf(text: string, url: string): string {

@@ -33,6 +33,8 @@ export interface Takeover {
 }
 
 const pollMs = 100;
+/** Older writes say nothing more about who accepts them now, and may not be in memory. */
+const maxRankedEvents = 100_000;
 /** If no node leads or acknowledges a write in this time, all nodes are candidates. */
 const maxWaitForWritesNs = 5e9;
 
@@ -49,7 +51,8 @@ export async function findWriters(
   for (;;) {
     const leader = observer.leaders().find((node) => nodes.includes(node));
     if (leader !== undefined) return { candidates: [leader], isLeader: true };
-    const candidates = rankWriters(recorder.since(0), nodes, context);
+    const recent = recorder.since(Math.max(0, recorder.countEvents() - maxRankedEvents));
+    const candidates = rankWriters(recent, nodes, context);
     if (candidates.length > 0) return { candidates, isLeader: false };
     if (signal.aborted || clock.nowNs() > endNs) return { candidates: nodes, isLeader: false };
     await clock.sleep(pollMs, signal);
@@ -98,13 +101,13 @@ export async function waitForTakeover(
   const { observer, clock, recorder, signal } = context;
   const startNs = recorder.nowNs();
   const collect = createWriteCollector(context);
-  let index = recorder.since(0).length;
+  let index = recorder.countEvents();
   let write: Write | undefined;
   const reads = listReads(context.reads);
-  const hasUpdate = (events: readonly HistoryEvent[]): boolean =>
-    events.some((event) => !isFaultEvent(event) && isUpdate(event, reads));
+  const hasUpdate = (events: Iterable<HistoryEvent>): boolean =>
+    Iterator.from(events).some((event) => !isFaultEvent(event) && isUpdate(event, reads));
   // In a workload that only reads, as in an election, no write can confirm the successor.
-  let needsWrite = !isolated.isLeader || hasUpdate(recorder.since(0));
+  let needsWrite = !isolated.isLeader || hasUpdate(recorder.history().events());
   while (!signal.aborted && recorder.nowNs() < endNs) {
     await clock.sleep(pollMs, signal);
     const events = recorder.since(index);

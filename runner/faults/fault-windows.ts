@@ -1,5 +1,5 @@
 import type { ImpairmentCounts, Link } from '../../core/cluster/cluster.ts';
-import { type FaultEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { FaultEvent } from '../../core/history/event.ts';
 import {
   type FaultReport,
   type FaultSpan,
@@ -7,6 +7,7 @@ import {
   readFaultField,
 } from '../../core/faults/fault-spans.ts';
 import type { History } from '../../core/history/history.ts';
+import { listFaultEvents } from '../../core/history/read-history.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { type Tally, sumTallies } from '../../core/cluster/real-node.ts';
 
@@ -60,9 +61,7 @@ const aftermathNs = 1e9;
 
 /** Lists the time span of each fault in a history. */
 export function listFaultWindows(history: History): readonly FaultWindow[] {
-  const events: FaultEvent[] = [];
-  for (const event of history.events()) if (isFaultEvent(event)) events.push(event);
-  return decodeFaults(events).map(createWindow);
+  return decodeFaults(listFaultEvents(history)).map(createWindow);
 }
 
 function createWindow(span: FaultSpan): FaultWindow {

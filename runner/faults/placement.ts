@@ -71,6 +71,7 @@ export class Placement {
     if (isReported || fault === undefined) return observer.leaders();
     const roles = listRoles({ nodes: cluster.nodes.length, roles: traits?.roles });
     const peers = roles.find(({ nodes }) => nodes.includes(leader))?.nodes ?? [];
-    return rankWriters(recorder.since(0).slice(-recentEvents), peers, this.#options).slice(0, 1);
+    const recent = recorder.since(Math.max(0, recorder.countEvents() - recentEvents));
+    return rankWriters(recent, peers, this.#options).slice(0, 1);
   }
 }

@@ -77,7 +77,7 @@ export class QuorumProgress {
     const { recorder, test } = this.#context;
     const reads = listReads(test.workload.reads);
     const updating = new Set<number>();
-    let index = recorder.since(0).length;
+    let index = recorder.countEvents();
     return () =>
       recorder.since(index).some((event) => {
         index++;

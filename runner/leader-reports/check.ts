@@ -1,6 +1,7 @@
 import { hasDataDirectory } from '../../core/cluster/real-node.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
-import { findRespondingNode, operationsOf } from '../../core/history/history.ts';
+import { findRespondingNode } from '../../core/history/history.ts';
+import { readOperations } from '../../core/history/read-history.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import {
@@ -87,21 +88,22 @@ async function judgeConflicts(
   const memoryLostNs = (await isDurable(context))
     ? Infinity
     : findFirstRestartNs(incarnations, circumstances);
-  return listConflicts(reports, { updates: listUpdates(context), incarnations }).map((conflict) => {
+  const updates = { [Symbol.iterator]: () => readUpdates(context) };
+  return listConflicts(reports, { updates, incarnations }).map((conflict) => {
     const { kind, summary, atNs } = conflict;
     const judgment = judge({ ...conflict, wasMemoryLost: memoryLostNs <= atNs }, circumstances);
     return { kind, cause: descriptions[kind].cause, summary, atNs, ...judgment, conflict };
   });
 }
 
-function listUpdates({ test, recorder }: RunContext): Update[] {
+function* readUpdates({ test, recorder }: RunContext): Generator<Update> {
   const reads = listReads(test.workload.reads);
-  return operationsOf(recorder.history()).flatMap((operation) => {
+  for (const operation of readOperations(recorder.history())) {
     const { invoke, complete } = operation;
     const node = findRespondingNode(operation);
-    if (complete?.phase !== 'ok' || node === undefined || !isUpdate(invoke, reads)) return [];
-    return { node, invokedNs: invoke.timeNs, completedNs: complete.timeNs };
-  });
+    if (complete?.phase !== 'ok' || node === undefined || !isUpdate(invoke, reads)) continue;
+    yield { node, invokedNs: invoke.timeNs, completedNs: complete.timeNs };
+  }
 }
 
 /** If dtest cannot see the processes, any fault that is not one of the network may have restarted one. */

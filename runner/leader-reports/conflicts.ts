@@ -27,7 +27,8 @@ export interface Update {
 
 /** What happened beside the reports. */
 export interface RunEvents {
-  readonly updates: readonly Update[];
+  /** Each iteration begins again. They may not fit into memory. */
+  readonly updates: Iterable<Update>;
   readonly incarnations: readonly Pick<IncarnationSpan, 'node' | 'startNs'>[];
 }
 
@@ -83,7 +84,7 @@ function observeRivals(
         node === claim.node && startNs > other.sinceNs && startNs < claim.untilNs,
     );
   // A candidate of the term cannot serve, and a follower cannot win it any more.
-  const hasFollowed = updates.some(
+  const hasFollowed = Iterator.from(updates).some(
     ({ node, invokedNs, completedNs }) =>
       node === second.node &&
       invokedNs > first.sinceNs &&
@@ -94,7 +95,9 @@ function observeRivals(
   return {
     kind: 'two-leaders',
     atNs: second.sinceNs,
-    hasCommitted: updates.some((each) => each.invokedNs > second.sinceNs && isOfTerm(each)),
+    hasCommitted: Iterator.from(updates).some(
+      (each) => each.invokedNs > second.sinceNs && isOfTerm(each),
+    ),
     areClaimsNew:
       (first.isNew && second.isNew) ||
       hasRestartedSince(second, first) ||

@@ -88,10 +88,13 @@ export async function readKeysOnEveryNode(
     if (lagging.length === 0 && reading.unread().length === 0) return null;
     // While no node responds, the cluster may be electing a leader, and no round counts.
     if (reading.countAnswered() > 0) {
+      const startNs = clock.nowNs();
       const servers =
         round < roundsPerNode && options.without === undefined
           ? findReadServers(recorder.history(), reading)
           : [];
+      // Reading a long history takes seconds, which are not the nodes' time.
+      deadline.postpone(clock.nowNs() - startNs);
       thorough = new Set(lagging.filter((node) => servers.includes(node)));
     }
     // Unread keys make a simulated run invalid, so Ctrl-C must not cut the attempts short there.

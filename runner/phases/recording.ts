@@ -11,7 +11,7 @@ import { createRecorder } from '../recorder.ts';
 import { countInDoubt } from '../in-doubt.ts';
 import type { RunContext } from '../run-context.ts';
 import type { Start } from './start-check.ts';
-import type { EventSink } from '../test.ts';
+import type { EventSink, Test } from '../test.ts';
 import type { Clients } from './connect-clients.ts';
 import type { StartedCluster } from './start-cluster.ts';
 import type { Aftermath } from './after-faults.ts';
@@ -52,7 +52,8 @@ export function startRecording(
 ): Recording {
   const { test, cluster, start, listener, earlyStop } = ready;
   const { system, clock } = test;
-  const recorder = createRecorder(sink, clock, earlyStop.see);
+  const paging = sink.paging && canCheckInParts(test) ? sink.paging : undefined;
+  const recorder = createRecorder(sink, clock, earlyStop.see, paging);
   // The run's clock starts after the baseline.
   for (const event of start.baselineEvents) recorder.append({ ...event, timeNs: 0 });
   const observer = observe({
@@ -72,6 +73,16 @@ export function startRecording(
   const monitor = monitorCluster(watched, ready.startupLogs, ready.session.logs);
   cleanup.use(monitor);
   return { ...ready, recorder, observer, monitor, logSampler, waivers: new Waivers() };
+}
+
+/**
+ * A history that will be checked as a whole stays in the heap, where the run sees it grow and ends in time. That
+ * includes the wait for an eventual guarantee, which checks the history again and again.
+ */
+function canCheckInParts({ plan, workload }: Test): boolean {
+  const mayWait = workload.guarantee?.(plan).mayHoldLater ?? plan.checkerOptions?.settleMs;
+  if (mayWait !== undefined || workload.hasCustomChecker === true) return false;
+  return workload.checker(plan).areKeysIndependent === true;
 }
 
 /** Saves the history and reads the counters, before the final checks disturb the cluster. */

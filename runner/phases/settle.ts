@@ -178,7 +178,7 @@ async function pollUntilSettled(
 
 async function pollOnce(context: RunContext, retry: boolean): Promise<Poll> {
   const { test, recorder } = context;
-  const recorded = recorder.since(0).length;
+  const recorded = recorder.countEvents();
   // Final operations, such as dequeues, change the system and are always recorded.
   await runFinalOperations(context, retry);
   const finalOperations = recorder.since(recorded);

@@ -1,11 +1,11 @@
 // Compares the faults that occurred with those that a schedule asked for.
 
-import { isFaultEvent } from '../../core/history/event.ts';
 import { type FaultSpan, decodeFaults } from '../../core/faults/fault-spans.ts';
 import { isExact } from '../../core/faults/planned-fault.ts';
 import type { PlannedFault, RunWarning } from '../../core/run/run.ts';
 import type { NumberedFault } from '../faults/loop-options.ts';
 import { listSteps } from '../faults/fault-sequence.ts';
+import { listFaultEvents } from '../../core/history/read-history.ts';
 import type { RecordedRun } from './run-faults.ts';
 
 type ScheduledRun = Pick<RecordedRun, 'plan' | 'history'>;
@@ -47,7 +47,7 @@ export function listDelayWarnings(run: ScheduledRun): RunWarning[] {
 
 function listOutcomes({ plan, history }: ScheduledRun): Outcome[] {
   if (!plan.faults.some(({ isScheduled }) => isScheduled)) return [];
-  const faults = decodeFaults([...history.events()].filter(isFaultEvent));
+  const faults = decodeFaults(listFaultEvents(history));
   const byId = new Map(faults.map((span) => [span.faultId, span]));
   return plan.faults
     .map((planned, id) => ({ id, planned, span: byId.get(id) }))

@@ -34,17 +34,55 @@ export function createExplicitPlan(run: RecordedRun, moving: MovingFaults = 'aim
   };
 }
 
+/**
+ * Returns a plan with a run's exact faults, whose operations the workload generates again from the seed, as many as
+ * the run sent. It is for a run with too many to list.
+ */
+export function createGeneratedPlan(run: RecordedRun): Repetition {
+  const { plan, mainEndNs } = run;
+  const { main, finalRestart } = readRunFaults(run, 'aimed');
+  const { faults, losses } = createSchedule(main);
+  const clientLeader = findClientLeader(plan);
+  const ops = countSentOperations(run);
+  // It ends with its last operation, for which a slower system needs longer.
+  const timeMs = Math.max(plan.timeMs, Math.ceil((2 * mainEndNs) / 1e6));
+  return {
+    plan: { ...plan, timeMs, ops, faults, ...(clientLeader && { clientLeader }) },
+    losses,
+    hasRestarted: finalRestart !== undefined,
+  };
+}
+
+/** Counts the operations that the workload sent in the main phase. */
+export function countSentOperations({
+  history,
+  mainEndNs,
+}: Pick<RecordedRun, 'history' | 'mainEndNs'>): number {
+  let count = 0;
+  for (const event of history.events()) {
+    if (event.phase === 'invoke' && findSendingStage(event, mainEndNs) === 'main') count++;
+  }
+  return count;
+}
+
+/** Returns undefined for an operation that the workload did not send, such as a final read. */
+function findSendingStage(
+  { stage, timeNs }: OpEvent,
+  mainEndNs: number,
+): PlannedOperation['stage'] | 'main' {
+  if (stage === 'resume' || stage === 'restart') return stage;
+  return stage !== 'baseline' && timeNs < mainEndNs ? 'main' : undefined;
+}
+
 /** Lists the operations that the workload sent, in the main phase and in the recovery check. */
 export function listSentOperations(run: Omit<RecordedRun, 'statusSamples'>): PlannedOperation[] {
   const operations: PlannedOperation[] = [];
   for (const event of run.history.events()) {
     if (event.phase !== 'invoke') continue;
-    const { stage } = event;
-    if (stage === 'resume' || stage === 'restart') {
-      operations.push({ ...toPlannedOperation(event, run.plan), stage });
-    } else if (stage !== 'baseline' && event.timeNs < run.mainEndNs) {
-      operations.push(toPlannedOperation(event, run.plan));
-    }
+    const stage = findSendingStage(event, run.mainEndNs);
+    if (stage === undefined) continue;
+    const operation = toPlannedOperation(event, run.plan);
+    operations.push(stage === 'main' ? operation : { ...operation, stage });
   }
   return operations;
 }

@@ -1,6 +1,6 @@
-import { isFaultEvent } from '../../core/history/event.ts';
 import { type FaultSpan, collectFaultSpans } from '../../core/faults/fault-spans.ts';
 import type { History } from '../../core/history/history.ts';
+import { listFaultEvents } from '../../core/history/read-history.ts';
 import { type JsonObject, isObject } from '../../core/json.ts';
 import { type StatusSample, isRelativeToLeader } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
@@ -41,7 +41,7 @@ export function readRunFaults(
   moving: MovingFaults,
 ): { readonly main: readonly RecordedFault[]; readonly finalRestart: RecordedFault | undefined } {
   const { plan, history, mainEndNs } = run;
-  const spans = collectFaultSpans([...history.events()].filter(isFaultEvent));
+  const spans = collectFaultSpans(listFaultEvents(history));
   // The recovery check of a repetition stops nodes by itself.
   const planned = spans.filter(({ isCheck }) => !isCheck);
   const all = planned.map((span): RecordedFault => {

@@ -15,7 +15,7 @@ import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { executeTest } from '../execute.ts';
 import { noSink } from '../recorder.ts';
 import { evaluateRun } from '../verdict/evaluate.ts';
-import type { Test } from '../test.ts';
+import type { EventSink, Test } from '../test.ts';
 
 /** The state of the cluster as a script sees it. */
 export interface Scene {
@@ -50,6 +50,8 @@ export interface Script {
   /** Interrupts the run, as Ctrl-C does. */
   readonly signal?: AbortSignal;
   readonly system?: Partial<System>;
+  /** Default: the history stays in the heap. */
+  readonly paging?: EventSink['paging'];
   /** Default: never. */
   readonly isHeapFull?: Test['isHeapFull'];
 }
@@ -79,7 +81,7 @@ export async function runScript(
 ) {
   const time = createSimulation();
   const { clock } = time;
-  const { controlLostMs = Infinity, readLog, isHeapFull = () => false } = script;
+  const { controlLostMs = Infinity, readLog, paging, isHeapFull = () => false } = script;
   const running = new Set(['n1', 'n2', 'n3']);
   let cut: readonly Link[] = [];
   let cutAtMs = 0;
@@ -173,7 +175,7 @@ export async function runScript(
   const world = { name: 'local', start } as unknown as World;
   const test = createTest({ plan, parts, world, keep: false }, { runId: 'script', workDir: '' });
   const execution = await time.run(() =>
-    executeTest({ ...test, clock, isHeapFull }, noSink, { signal: script.signal }),
+    executeTest({ ...test, clock, isHeapFull }, { ...noSink, paging }, { signal: script.signal }),
   );
   const results = await evaluateRun(plan, execution, createChecker(plan, workload), {
     workload,

@@ -9,7 +9,7 @@ import type { Json } from '../../core/json.ts';
  * must have returned the same value in final reads that were far enough apart to rule out lag.
  */
 export function describeDivergence(history: History): string | null {
-  const finalReads = [...history.events()].filter(
+  const finalReads = Iterator.from(history.events()).filter(
     (event): event is OpEvent =>
       !isFaultEvent(event) &&
       event.stage === 'recovery' &&

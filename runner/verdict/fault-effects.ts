@@ -2,24 +2,28 @@
 // nothing about how the system behaves under faults.
 
 import type { ImpairmentCounts } from '../../core/cluster/cluster.ts';
-import { type OpEvent, isFaultEvent, withoutLateResponse } from '../../core/history/event.ts';
 import type { History } from '../../core/history/history.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import { sumTallies } from '../../core/cluster/real-node.ts';
-import { isError } from '../../core/history/reason.ts';
 import type { FaultEffect } from '../../core/run/run.ts';
 import { classifyBlockedTraffic } from './blocked-traffic.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { findUnaskedSide } from './partition-sides.ts';
 import { type FaultWindow, covers, listFaultWindows } from '../faults/fault-windows.ts';
-import { createLatencies } from '../../core/math/latencies.ts';
 import { type FaultKinds, blocksPeers, getEvidence } from '../../core/faults/fault-evidence.ts';
 import { nameSome } from '../../core/simulation/simulator-limits.ts';
 import type { Monitoring } from '../monitor.ts';
 import { findLeader, findMembers } from '../observer.ts';
 import { listShardSeries } from '../shards.ts';
 import { type RiskCounter, createRiskCounter } from './writes-at-risk.ts';
+import {
+  type NodeTraffic,
+  type Traffic,
+  listOverlapping,
+  measureTraffic,
+  sumTraffic,
+} from './fault-traffic.ts';
 
 /** What a run recorded. */
 export interface Observations extends Monitoring {
@@ -59,12 +63,9 @@ export function assessFaults(
 ): FaultAssessment {
   const { nemeses, kinds, isSimulated } = options;
   const windows = listFaultWindows(observations.history);
-  const operations = listCompletions(observations.history, isSimulated);
-  const normal = measureNormal(
-    operations.filter(({ timeNs }) => !windows.some((window) => covers(window, timeNs))),
-  );
+  const traffic = measureTraffic(observations.history, windows, isSimulated);
   const countAtRisk = createRiskCounter(observations.history, windows, options);
-  const run: RunRecord = { ...observations, ...options, windows, operations, normal, countAtRisk };
+  const run: RunRecord = { ...observations, ...options, windows, traffic, countAtRisk };
   const effective: FaultWindow[] = [];
   const faults = kinds.map((kind): FaultEffect => {
     const all = windows.filter((window) => window.fault === kind && !window.isCheck);
@@ -90,8 +91,7 @@ export function assessFaults(
 
 interface RunRecord extends Observations, AssessmentOptions {
   readonly windows: readonly FaultWindow[];
-  readonly operations: readonly Completion[];
-  readonly normal: Normal;
+  readonly traffic: Traffic;
   readonly countAtRisk: RiskCounter;
 }
 
@@ -169,8 +169,7 @@ function assessCounters(window: FaultWindow, run: RunRecord): Effect | undefined
 /** What clients and status requests saw is the last resort. */
 function hasSymptoms(window: FaultWindow, run: RunRecord): boolean {
   if (run.isSimulated) return hasPositiveCount(measureChanges(window, run));
-  const own = keepOwnEvidence(window, run);
-  return hasPositiveCount(measureSymptoms(window, own)) || haveTargetsGoneSilent(window, run);
+  return hasPositiveCount(measureOwnSymptoms(window, run)) || haveTargetsGoneSilent(window, run);
 }
 
 /** A partition that blocks traffic has still tested nothing on a side that nobody asked. */
@@ -210,9 +209,6 @@ function adviseOnIdleLinks({ facts }: RunRecord): string {
     : 'If the nodes use UDP or advertise their own addresses, and `dtest doctor` finds no network namespaces, follow its advice, or use an image and --world docker';
 }
 
-/** An operation this slow was held up by the cut, and not by a busy machine. */
-const minStallNs = 0.5e9;
-
 function assessPartition(window: FaultWindow, run: RunRecord): Effect {
   const { links, incarnations, windows } = run;
   if (links?.error !== undefined) return createNoEffect('what it blocked is unknown');
@@ -232,12 +228,8 @@ function assessPartition(window: FaultWindow, run: RunRecord): Effect {
   }
   if (window.dropped !== null) return { isEffective: window.dropped > 0 };
   // An existing cluster has no packet counters.
-  const own = keepOwnEvidence(window, run);
-  const { slowOperations: _, ...symptoms } = measureSymptoms(window, own);
-  const stallNs = Math.max(minStallNs, slowFactor * run.normal.p99Ns);
-  const hasStall = own.operations.some(
-    ({ timeNs, latencyNs }) => covers(window, timeNs) && latencyNs > stallNs,
-  );
+  const { slowOperations: _, ...symptoms } = measureOwnSymptoms(window, run);
+  const hasStall = run.traffic.during(window).own.some(({ stalled }) => stalled > 0);
   if (hasStall || hasPositiveCount(symptoms)) return { isEffective: true };
   return createNoEffect(
     'dtest cannot count packets here, and saw no error, stall or change of leader that another fault does not explain',
@@ -248,43 +240,27 @@ function hasPositiveCount(counts: object): boolean {
   return Object.values(counts).some((count: number) => count > 0);
 }
 
-/** Returns the faults of other kinds that were active at some time during this one. */
 function findOverlapping(window: FaultWindow, run: RunRecord): FaultWindow[] {
-  if (run.isSimulated) return [];
-  return run.windows.filter(
-    (other) =>
-      other.fault !== window.fault &&
-      other.activeNs !== undefined &&
-      other.beginNs <= window.endNs &&
-      other.endNs >= window.beginNs,
-  );
+  return run.isSimulated ? [] : listOverlapping(window, run.windows);
 }
 
-/** Removes the operations and status samples that an overlapping fault may have affected. */
-function keepOwnEvidence(window: FaultWindow, run: RunRecord): RunRecord {
-  const others = findOverlapping(window, run);
-  if (others.length === 0) return run;
-  const isAffected = ({ timeNs, latencyNs, node = '' }: Completion): boolean =>
-    others.some(
-      ({ beginNs, endNs, targets }) =>
-        // A node may need longer to recover than its fault's window lasts.
-        timeNs >= beginNs && (timeNs - latencyNs <= endNs || targets.includes(node)),
-    );
+/** Leaves out the operations and status samples that an overlapping fault may have affected. */
+function measureOwnSymptoms(window: FaultWindow, run: RunRecord): Symptoms {
   // Status samples are compared with each other, so a change cannot be attributed after a gap.
-  const firstOverlapNs = Math.min(...others.map(({ beginNs }) => beginNs));
+  const firstOverlapNs = Math.min(...findOverlapping(window, run).map(({ beginNs }) => beginNs));
   const statusSamples =
     firstOverlapNs > window.beginNs
       ? run.statusSamples.filter(({ timeNs }) => timeNs < firstOverlapNs)
       : [];
-  return { ...run, operations: run.operations.filter((each) => !isAffected(each)), statusSamples };
+  return measureSymptoms(window, run.traffic.during(window).own, { ...run, statusSamples });
 }
 
 function haveTargetsSuffered(window: FaultWindow, run: RunRecord): boolean {
   // `unreachable` is assessed here only if a partition overlaps it, which would leave no operations.
   const cutsClients = getEvidence(run.nemeses, window.fault).counter === 'cut-clients';
-  const { operations } = cutsClients ? run : keepOwnEvidence(window, run);
-  const own = operations.filter(({ node }) => node !== undefined && window.targets.includes(node));
-  return hasPositiveCount(measureSymptoms(window, { ...run, operations: own, statusSamples: [] }));
+  const nodes = run.traffic.during(window)[cutsClients ? 'all' : 'own'];
+  const targets = nodes.filter(({ node }) => node !== undefined && window.targets.includes(node));
+  return hasPositiveCount(measureSymptoms(window, targets, { ...run, statusSamples: [] }));
 }
 
 function haveTargetsGoneSilent(window: FaultWindow, run: RunRecord): boolean {
@@ -297,71 +273,17 @@ function haveTargetsGoneSilent(window: FaultWindow, run: RunRecord): boolean {
     .some((node) => window.targets.includes(node) && !otherTargets.includes(node));
 }
 
-interface Completion {
-  readonly timeNs: number;
-  readonly latencyNs: number;
-  readonly phase: OpEvent['phase'];
-  readonly isError: boolean;
-  readonly node: OpEvent['node'];
-}
-
-/** On a real machine, a backlog that grows by itself must not pass for the effect of a fault. */
-function listCompletions(history: History, includesDelay: boolean): Completion[] {
-  const open = new Map<number, OpEvent>();
-  const completions: Completion[] = [];
-  for (const event of history.events()) {
-    if (isFaultEvent(event)) continue;
-    if (event.phase === 'invoke') {
-      open.set(event.process, event);
-      continue;
-    }
-    const invoke = open.get(event.process);
-    open.delete(event.process);
-    if (invoke === undefined) continue;
-    const seen = withoutLateResponse(event);
-    const { timeNs, phase } = seen;
-    const latencyNs = timeNs - ((includesDelay ? invoke.dueNs : undefined) ?? invoke.timeNs);
-    completions.push({ timeNs, phase, isError: isError(seen), node: invoke.node, latencyNs });
-  }
-  return completions;
-}
-
-/** How operations behave while no fault is active. */
-interface Normal {
-  readonly p99Ns: number;
-  readonly errorRatio: number;
-  /** Followers may reject every operation, so the ratio depends on which nodes are asked. */
-  readonly errorRatioByNode: ReadonlyMap<OpEvent['node'], number>;
-}
-
-function measureNormal(operations: readonly Completion[]): Normal {
-  const times = createLatencies();
-  for (const { latencyNs, phase } of operations) if (phase === 'ok') times.record(latencyNs);
-  const byNode = [...Map.groupBy(operations, ({ node }) => node)];
-  return {
-    p99Ns: times.count === 0 ? Infinity : times.percentileMs(99) * 1e6,
-    errorRatio: measureErrorRatio(operations),
-    errorRatioByNode: new Map(byNode.map(([node, own]) => [node, measureErrorRatio(own)])),
-  };
-}
-
-function measureErrorRatio(operations: readonly Completion[]): number {
-  return operations.filter((each) => each.isError).length / Math.max(1, operations.length);
-}
-
 /** Counts the errors of each node, or in the simulator of the cluster, that has over twice its normal number. */
-function countExcessErrors(operations: readonly Completion[], run: RunRecord): number {
-  const { errorRatio, errorRatioByNode } = run.normal;
-  const groups = run.isSimulated
-    ? [operations]
-    : Map.groupBy(operations, ({ node }) => node).values();
+function countExcessErrors(nodes: readonly NodeTraffic[], run: RunRecord): number {
+  const { normal } = run.traffic;
+  const groups = run.isSimulated ? [nodes] : nodes.map((each) => [each]);
   let excess = 0;
   for (const group of groups) {
-    const ratio = run.isSimulated
-      ? errorRatio
-      : (errorRatioByNode.get(group[0]?.node) ?? errorRatio);
-    const errors = group.filter((each) => each.isError).length;
-    if (errors > 2 * ratio * group.length) excess += errors;
+    const own = run.isSimulated ? undefined : normal.find(({ node }) => node === group[0]?.node);
+    const usual = own === undefined ? normal : [own];
+    const ratio = sumTraffic(usual, 'errors') / Math.max(1, sumTraffic(usual, 'operations'));
+    const errors = sumTraffic(group, 'errors');
+    if (errors > 2 * ratio * sumTraffic(group, 'operations')) excess += errors;
   }
   return excess;
 }
@@ -376,21 +298,22 @@ interface Symptoms {
   readonly silentNodes: number;
 }
 
-/** An operation is slow if it takes this many times the normal 99th percentile. */
-const slowFactor = 3;
 /** Any machine has up to this ratio of slow operations without a fault. */
 const normalSlowRatio = 0.01;
 
-function measureSymptoms(window: FaultWindow, run: RunRecord): Symptoms {
-  const { operations, statusSamples, normal } = run;
-  const during = operations.filter(({ timeNs }) => covers(window, timeNs));
-  const slow = during.filter(({ latencyNs }) => latencyNs > slowFactor * normal.p99Ns).length;
+function measureSymptoms(
+  window: FaultWindow,
+  during: readonly NodeTraffic[],
+  run: RunRecord,
+): Symptoms {
+  const { statusSamples } = run;
+  const slow = sumTraffic(during, 'slow');
   const seen = statusSamples.filter(({ timeNs }) => covers(window, timeNs));
   const before = statusSamples.filter(({ timeNs }) => timeNs < window.beginNs).slice(-1);
   const all = [...before, ...seen];
   return {
     errors: countExcessErrors(during, run),
-    slowOperations: slow > normalSlowRatio * during.length ? slow : 0,
+    slowOperations: slow > normalSlowRatio * sumTraffic(during, 'operations') ? slow : 0,
     leaderChanges: countChangesByShard(all, findLeader),
     termChanges: countChangesByShard(all, findHighestTerm),
     memberChanges: countChanges(all.map((statusSample) => findMembers(statusSample)?.join())),
@@ -404,7 +327,7 @@ function measureChanges(
   run: RunRecord,
 ): Symptoms & ImpairmentCounts & { readonly dropped: number } {
   return {
-    ...measureSymptoms(window, run),
+    ...measureSymptoms(window, run.traffic.during(window).all, run),
     dropped: window.dropped ?? 0,
     ...(getEvidence(run.nemeses, window.fault).counter === 'impairments' ? window.impaired : {}),
     ...window.tally,

@@ -1,6 +1,7 @@
 import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import { describeFault, listFaultTargets } from '../../core/faults/fault-spans.ts';
 import type { History } from '../../core/history/history.ts';
+import { listFaultEvents, selectPeriod } from '../../core/history/read-history.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { requiresProgress, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
@@ -130,9 +131,13 @@ function listProgressFailures(
 /** Detects that operations were invoked after the last fault was healed, but none succeeded. */
 function findNoFinalSuccess({ history, mainEndNs, cutShort }: Execution): ProgressFailure | null {
   if (cutShort !== null) return null;
-  const last = operationsOf(history).filter(({ timeNs }) => timeNs > mainEndNs);
-  const asked = last.filter(({ phase }) => phase === 'invoke').length;
-  if (asked === 0 || last.some(({ phase }) => phase === 'ok')) return null;
+  let asked = 0;
+  for (const { timeNs, phase } of selectPeriod(history, mainEndNs, Infinity)) {
+    if (timeNs === mainEndNs) continue;
+    if (phase === 'ok') return null;
+    if (phase === 'invoke') asked++;
+  }
+  if (asked === 0) return null;
   const summary = `none of ${asked} operations succeeded after all faults were healed`;
   return { cause: signatures.noFinalSuccess, summary };
 }
@@ -144,7 +149,7 @@ interface Period {
   readonly faults: readonly string[];
   /** The only faults are dead nodes, and every operation before the first fault got a response. */
   readonly owesAnswers: boolean;
-  readonly operations: readonly OpEvent[];
+  readonly readOperations: () => Iterable<OpEvent>;
   readonly statusSamples: Execution['statusSamples'];
 }
 
@@ -165,22 +170,22 @@ export function progressBoundMs({
 function listPeriods(plan: Plan, execution: Execution, nemeses: FaultKinds): Period[] {
   const { history, statusSamples, mainEndNs } = execution;
   if (plan.concurrency < plan.nodes || (plan.rate > 0 && plan.rate < plan.nodes)) return [];
-  const operations = operationsOf(history);
   const active = new Map<number, FaultEvent>();
   const periods: Period[] = [];
-  const firstProblem = [...history.events()].find(
+  const firstProblem = Iterator.from(history.events()).find(
     (each) => isFaultEvent(each) || each.phase === 'info',
   );
   const hasSchedule = plan.faults.some(({ isScheduled }) => isScheduled);
   let fromNs = 0;
   const close = (toNs: number): void => {
     const faults = [...active.values()];
+    const startNs = fromNs;
     const isIn = ({ timeNs }: { readonly timeNs: number }): boolean =>
-      timeNs > fromNs && timeNs <= toNs;
+      timeNs > startNs && timeNs <= toNs;
     const isExcused = hasSchedule && mayPreventQuorum(faults, plan);
     if (faults.length > 0 && !isExcused && toNs - fromNs > 1e6 * progressBoundMs(plan)) {
       const seen = {
-        operations: operations.filter(isIn),
+        readOperations: () => selectPeriod(history, startNs, toNs).filter(isIn),
         statusSamples: statusSamples.filter(isIn),
       };
       const owesAnswers =
@@ -190,8 +195,8 @@ function listPeriods(plan: Plan, execution: Execution, nemeses: FaultKinds): Per
     }
     fromNs = toNs;
   };
-  for (const event of history.events()) {
-    if (!isFaultEvent(event) || event.timeNs > mainEndNs) continue;
+  for (const event of listFaultEvents(history)) {
+    if (event.timeNs > mainEndNs) continue;
     close(event.timeNs);
     if (event.phase === 'active') active.set(event.faultId, event);
     if (event.phase === 'end' || event.phase === 'failed') active.delete(event.faultId);
@@ -209,9 +214,14 @@ function mayPreventQuorum(faults: readonly FaultEvent[], { nodes }: Plan): boole
 }
 
 /** Finds periods without a success that are longer than the bound. */
-function findPauses({ fromNs, toNs, faults, operations }: Period, plan: Plan): ProgressFailure[] {
+function findPauses(
+  { fromNs, toNs, faults, readOperations }: Period,
+  plan: Plan,
+): ProgressFailure[] {
   const limitNs = 1e6 * progressBoundMs(plan);
-  const times = operations.filter(({ phase }) => phase === 'ok').map(({ timeNs }) => timeNs);
+  const times = [...readOperations()]
+    .filter(({ phase }) => phase === 'ok')
+    .map(({ timeNs }) => timeNs);
   let sinceNs = fromNs;
   for (const timeNs of [...times, toNs]) {
     const gapNs = timeNs - sinceNs;
@@ -232,11 +242,13 @@ const maxUnanswered = { count: 5, share: 0.1 };
  * indeterminate operation was sent to a live one.
  */
 function findStalledNodes(
-  { fromNs, faults, owesAnswers, operations }: Period,
+  { fromNs, faults, owesAnswers, readOperations }: Period,
   plan: Plan,
 ): ProgressFailure[] {
   const noticedNs = fromNs + 1e6 * progressBoundMs(plan);
-  const late = operations.filter(({ timeNs, phase }) => timeNs > noticedNs && phase !== 'invoke');
+  const late = [...readOperations()].filter(
+    ({ timeNs, phase }) => timeNs > noticedNs && phase !== 'invoke',
+  );
   const unanswered = late.filter(({ phase }) => phase === 'info').length;
   const most = Math.max(maxUnanswered.count, maxUnanswered.share * late.length);
   if (!owesAnswers || unanswered <= most) return [];
@@ -262,8 +274,4 @@ function findLeaderChurn({ fromNs, toNs, faults, statusSamples }: Period): Progr
 
 function formatSeconds(timeNs: number): string {
   return `${(timeNs / 1e9).toFixed(1)} s`;
-}
-
-function operationsOf(history: History): OpEvent[] {
-  return [...history.events()].filter((event): event is OpEvent => !isFaultEvent(event));
 }

@@ -2,6 +2,8 @@ import { isFaultEvent } from '../../core/history/event.ts';
 import type { History } from '../../core/history/history.ts';
 
 const maxLength = 300;
+/** Errors that quote the ID of their request are all different. */
+const maxKinds = 10_000;
 
 /**
  * Returns the most frequent error of these operations, or null if there is none. Errors that differ
@@ -14,7 +16,7 @@ export function findMostCommonError(history: History, ops: ReadonlySet<string>):
     const kind = event.error.replaceAll(/\d+/g, '0');
     const same = found.get(kind) ?? { text: event.error, count: 0 };
     same.count += 1;
-    found.set(kind, same);
+    if (found.size < maxKinds) found.set(kind, same);
   }
   const [first] = [...found.values()].sort((one, other) => other.count - one.count);
   if (first === undefined) return null;

@@ -1,7 +1,7 @@
 import type { Link } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import { isFaultEvent } from '../../core/history/event.ts';
 import type { History } from '../../core/history/history.ts';
+import { selectPeriod } from '../../core/history/read-history.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 
 /**
@@ -14,9 +14,8 @@ export function findUnaskedSide(
   clientNodes: readonly NodeId[],
 ): readonly NodeId[] | undefined {
   const asked = new Set<NodeId | undefined>();
-  for (const event of history.events()) {
-    if (event.timeNs < activeNs || event.timeNs > healNs) continue;
-    if (!isFaultEvent(event) && event.phase === 'invoke') asked.add(event.node);
+  for (const event of selectPeriod(history, activeNs, healNs)) {
+    if (event.phase === 'invoke') asked.add(event.node);
   }
   const sides = Map.groupBy(clientNodes, (node) => listCutPeers(node, cut).join());
   sides.delete('');

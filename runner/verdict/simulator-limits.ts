@@ -1,5 +1,6 @@
 // What the simulator lacks must neither be taken for a program's bug, nor hide one.
-import { historyOf } from '../../core/history/history.ts';
+import type { History } from '../../core/history/history.ts';
+import { filterHistory, listKeyGroups } from '../../core/history/read-history.ts';
 import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
 import { type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
 import {
@@ -50,9 +51,14 @@ export async function findAnomalyBeforeGap(
 ): Promise<number | undefined> {
   const crashNs = findCrashAfterGapNs(execution);
   if (crashNs === undefined || checker.isIrrevocable === undefined) return undefined;
-  const earlier = [...execution.history.events()].filter(({ timeNs }) => timeNs < crashNs);
-  const verdict = await checker.check(historyOf(earlier), { ...context, isPrefix: true });
+  const earlier = selectBefore(execution.history, crashNs);
+  const verdict = await checker.check(earlier, { ...context, isPrefix: true });
   return verdict.valid === 'invalid' && checker.isIrrevocable(verdict) ? crashNs - 1 : undefined;
+}
+
+function selectBefore(history: History, endNs: number): History {
+  const select = (part: History): History => filterHistory(part, ({ timeNs }) => timeNs < endNs);
+  return { ...select(history), keyGroups: () => listKeyGroups(history).map(select) };
 }
 
 interface LimitedRun {

@@ -9,13 +9,16 @@ import { judge } from '../findings/judge.ts';
  * the node may have returned corrupt data. Returns null if there was no such read.
  */
 export function checkUnparsedReads(history: History): JudgedVerdict | null {
-  const reads: OpEvent[] = [];
-  for (const event of history.events())
-    if (!isFaultEvent(event) && event.isUnparsed === true) reads.push(event);
-  const [first] = reads;
+  let first: OpEvent | undefined;
+  let reads = 0;
+  for (const event of history.events()) {
+    if (isFaultEvent(event) || event.isUnparsed !== true) continue;
+    first ??= event;
+    reads++;
+  }
   if (first === undefined) return null;
   const { timeNs: atNs, node, error = '' } = first;
-  const count = reads.length === 1 ? 'a successful read' : `${reads.length} successful reads`;
+  const count = reads === 1 ? 'a successful read' : `${reads} successful reads`;
   const kind = 'unparsed-read';
   return summarizeFindings('responses', [
     {

@@ -27,6 +27,7 @@ export const inGate: readonly string[] = [
     'commands/run/determinism',
     'checkers/testing/any-operations',
     'runner/live-check',
+    'runner/long-run',
     'runner/phases/drain-backlog',
     'runner/phases/final-checks/final-checks',
     'runner/slow-recovery',

@@ -23,7 +23,7 @@ export async function injectFault(
   faultId: number,
 ): Promise<string | undefined> {
   const { test, recorder, earlyStop, start } = run;
-  const firstIndex = recorder.since(0).length;
+  const firstIndex = recorder.countEvents();
   const late = new AbortController();
   const cancel = test.clock.after(fault.durationMs + maxWaitMs, () => late.abort());
   const unhealed = await createFaultLoop({

@@ -6,7 +6,7 @@ import type { Plan } from '../../../core/run/run.ts';
 import { maskSecrets } from '../../../core/secrets/mask.ts';
 import { type ExecutionListener, executeTest } from '../../../runner/execute.ts';
 import { noSink } from '../../../runner/recorder.ts';
-import type { Test } from '../../../runner/test.ts';
+import type { EventSink, Test } from '../../../runner/test.ts';
 import type { Execution } from '../../../runner/execution.ts';
 import { createNodeNamer } from '../../../reports/node-names.ts';
 import { type Journal, openJournal } from '../../../results/journal.ts';
@@ -23,6 +23,8 @@ import { type TestRequest, createTest } from '../../../plan/create-test.ts';
 import { followSimulation } from '../../../plan/follow-simulation.ts';
 import { shiftLabels } from '../../../worlds/simulator/linux/node-log.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
+import { createPageFile } from '../../../results/page-file.ts';
+import { tuneForLongHistory } from '../v8-flags.ts';
 
 export interface RecordingRequest extends TestRequest {
   /** Called once the nodes have started, which may reveal further secrets. */
@@ -47,10 +49,12 @@ export async function executeIntoDirectory(
     await using statusSamples = await openJournal<StatusSample>(
       join(directory.path, statusSamplesFile),
     );
+    const store = createPageFile(directory.path, tuneForLongHistory);
+    const sink = { ...journal, paging: { store } };
     const execute = (own: ExecutionListener): Promise<Execution> =>
       request.world.time === undefined
-        ? executeTest(test, journal, own)
-        : executeInVirtualTime(test, { journal, directory }, own);
+        ? executeTest(test, sink, own)
+        : executeInVirtualTime(test, { sink, directory }, own);
     let originMs: number | undefined;
     const execution = await execute({
       ...nameNodesIn(listener, request.plan),
@@ -100,7 +104,7 @@ function nameNodesIn(listener: ExecutionListener, plan: Plan): ExecutionListener
  */
 async function executeInVirtualTime(
   test: Test,
-  { journal, directory }: { journal: Journal<HistoryEvent>; directory: RunDirectory },
+  { sink, directory }: { sink: EventSink; directory: RunDirectory },
   listener: ExecutionListener,
 ): Promise<Execution> {
   const { time } = test.world;
@@ -111,7 +115,7 @@ async function executeInVirtualTime(
   let originNs: number | undefined;
   const append = (event: HistoryEvent): void => {
     originNs ??= time.clock.nowNs() - event.timeNs;
-    journal.append(event);
+    sink.append(event);
   };
   const keepLog = (node: NodeId, log: string): Promise<void> => {
     logs.set(node, log);
@@ -123,14 +127,15 @@ async function executeInVirtualTime(
     const { onNodes, realTimers } = follower ?? {};
     const onClientLog = (log: string): void => void (clientLog = log);
     const own = { ...listener, onNodes, realTimers, onLog: keepLog, onClientLog };
-    const execution = await time.run(() => executeTest(test, { ...noSink, append }, own));
+    const virtualSink = { ...noSink, append, paging: sink.paging };
+    const execution = await time.run(() => executeTest(test, virtualSink, own));
     // A run that fails to start has no events, and states its origin itself.
     if (typeof execution.facts.originNs === 'number') ({ originNs } = execution.facts);
     return originNs === undefined || getNodeKind(test.plan) !== 'program'
       ? execution
       : { ...execution, facts: { ...execution.facts, originNs } };
   } finally {
-    await journal.flush();
+    await sink.flush();
     const shift = (log: string): string =>
       originNs === undefined ? log : shiftLabels(log, originNs);
     for (const [node, log] of logs) await listener.onLog?.(node, shift(log));

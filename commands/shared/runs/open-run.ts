@@ -1,6 +1,7 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { tmpdir } from 'node:os';
 import { dtestJsonl } from '../../../histories/formats/dtest-jsonl.ts';
 import type { History } from '../../../core/history/history.ts';
 import type { StatusSample } from '../../../core/faults/nemesis.ts';
@@ -20,6 +21,9 @@ import { UsageError, blameInput, messageOf } from '../../../core/failure.ts';
 import { findResult } from '../../../results/kinds.ts';
 import { readResults } from '../readers/read-results.ts';
 import { type SavedTest, readTest } from '../readers/read-test.ts';
+import { EventLog } from '../../../core/history/event-log.ts';
+import { createPageFile } from '../../../results/page-file.ts';
+import { tuneForLongHistory } from '../v8-flags.ts';
 
 /** A saved run. It has no results if dtest was killed before the verdict. */
 export interface SavedRun {
@@ -75,9 +79,25 @@ async function withOperations(test: SavedTest, path: string): Promise<SavedTest>
   return { ...test, plan: { ...test.plan, operations } };
 }
 
-/** A history on disk that is read again on each iteration. */
-export function openHistoryFile(path: string): History {
-  return { events: () => dtestJsonl.read(textChunks(path), { file: path }) };
+/** Parsing a file of this size takes about a second, and a report reads it a dozen times. */
+const maxReparsedBytes = 32e6;
+
+/** A short history is parsed on each iteration, and a long one now. */
+function openHistoryFile(path: string): History {
+  return statSync(path).size > maxReparsedBytes
+    ? loadHistoryFile(path)
+    : { events: () => readHistoryFile(path) };
+}
+
+/** Parses a history once. A long one goes to a temporary file, since the run's directory may be read-only. */
+export function loadHistoryFile(path: string): History {
+  const log = new EventLog({ store: createPageFile(tmpdir(), tuneForLongHistory) });
+  for (const event of readHistoryFile(path)) log.append(event);
+  return log;
+}
+
+function readHistoryFile(path: string): ReturnType<History['events']> {
+  return dtestJsonl.read(textChunks(path), { file: path });
 }
 
 /** Reads the node status samples of a saved run. Returns none if the file is missing. */

@@ -1,9 +1,10 @@
 import type { Node } from '../../../core/cluster/cluster.ts';
-import { type FaultEvent, isFaultEvent } from '../../../core/history/event.ts';
+import type { FaultEvent } from '../../../core/history/event.ts';
 import type { RunContext } from '../../run-context.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { listLinksOf } from '../../measure-cluster.ts';
 import { listFaultWindows } from '../../faults/fault-windows.ts';
+import { listFaultEvents } from '../../../core/history/read-history.ts';
 
 /** Returns the time of the last fault event, and the highest ID of a fault. */
 export function findLastFault({ recorder }: Pick<RunContext, 'recorder'>): {
@@ -12,8 +13,7 @@ export function findLastFault({ recorder }: Pick<RunContext, 'recorder'>): {
 } {
   let timeNs = 0;
   let maxId = -1;
-  for (const event of recorder.history().events()) {
-    if (!isFaultEvent(event)) continue;
+  for (const event of listFaultEvents(recorder.history())) {
     timeNs = event.timeNs;
     maxId = Math.max(maxId, event.faultId);
   }
