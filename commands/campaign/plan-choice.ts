@@ -78,7 +78,7 @@ export async function planChoice(
     const undeclared = listUndeclared(plan, planner.planFor(0), further);
     // Such a workload is owed only for the operations that it adds, which the first planner lists.
     return extendPlanner(planner, {
-      obligations: [],
+      obligations: listOwnSizes(planner, first),
       ...(undeclared.length > 0 && { undeclared }),
     });
   };
@@ -86,6 +86,14 @@ export async function planChoice(
   const all = [addObligations(first, further.obligations), ...further.planners];
   if (all.length === 1) return all;
   return all.map((each, index) => extendPlanner(each, { share: { index, of: all.length } }));
+}
+
+/** A workload such as `kv-scan` can fail with texts that the first one has stored and read. */
+function listOwnSizes({ combination }: Planner, first: Planner): Obligation[] {
+  const known = new Set(first.combination.obligations?.map(({ name }) => name));
+  return (combination.obligations ?? []).filter(
+    ({ kind, name }) => kind === 'size' && !known.has(name),
+  );
 }
 
 function addObligations(planner: Planner, added: readonly Obligation[]): Planner {
@@ -132,7 +140,7 @@ async function createMeasuredPlanner(
         oblige('operation', nameOperation(op), 'no conclusive run sent it; use more seeds'),
       ),
       ...listObligations(test, plan),
-      ...listMeasuredSizes(profile),
+      ...listMeasuredSizes(profile, parts.workload.name),
       ...describeErasingFaults(parts.system, world),
     ],
   };
@@ -145,7 +153,7 @@ async function createMeasuredPlanner(
 }
 
 /** These sizes are optional, except one that came back damaged when dtest measured the program. */
-function listMeasuredSizes(profile: MeasuredProgram): Obligation[] {
+function listMeasuredSizes(profile: MeasuredProgram, workload: string): Obligation[] {
   const { acceptedSizes = [], damagedSize, refusedSize } = profile;
   const accepted = acceptedSizes.map((size) =>
     size === damagedSize
@@ -154,6 +162,6 @@ function listMeasuredSizes(profile: MeasuredProgram): Obligation[] {
   );
   if (refusedSize === undefined) return accepted;
   const name = accepted.length === 0 ? 'texts as values' : `${nameSize(refusedSize)} or more`;
-  const reason = `the program or its client failed with one; dtest run --value-sizes ${refusedSize} shows how`;
+  const reason = `the program or its client failed with one; dtest run ${workload} --value-sizes ${refusedSize} shows how`;
   return [...accepted, createUntried(name, reason, 'size')];
 }

@@ -27,6 +27,24 @@ function writeSystem(quirk: string, requests = ''): string {
   return path;
 }
 
+function writeScanSystem(quirk: string, contentType: string): string {
+  const path = join(root, `scan-${quirk}.system.mts`);
+  const program = join(import.meta.dirname, 'testing/scan-store.py');
+  writeFileSync(
+    path,
+    `import { defineSystem, http } from 'dtest';
+    export default defineSystem({
+      name: 'scans', nodes: 1, inMemory: true,
+      command: ({ host, port }) => ['${python}', '-S', '${program}', host, port + '', '${quirk}'],
+      client: http(
+        { read: 'GET /{key}', write: 'PUT /{key} {value}', scan: 'GET /?from={from}&to={to}' },
+        { headers: { 'content-type': '${contentType}' } },
+      ),
+    });`,
+  );
+  return path;
+}
+
 function readAcceptedSizes({ path }: { readonly path: string }): unknown {
   const plan = JSON.parse(readFileSync(join(path, 'campaign.json'), 'utf8')) as CampaignPlan;
   return plan.combinations[0]?.acceptedSizes;
@@ -53,6 +71,21 @@ describe.skipIf(isUnsupported)('a campaign of a program', () => {
     const [, seed] = /--value-sizes 0,16,300.*? --seed (\d+)/.exec(failures) ?? [];
     const alone = { ...faults, system, store, rate: 60, seed: Number(seed) };
     expect((await run({ ...alone, swarm: 'wide', world: 'sim' })).reason).toContain(cut);
+  });
+
+  it('finds a scan that cuts long values', async () => {
+    const systems = writeScanSystem('cuts', 'text/plain');
+    const { valid, failures } = await campaign({ ...flags, systems, seeds: '1..4' });
+    expect(valid).toBe('invalid');
+    expect(JSON.stringify(failures)).toMatch(/\d+ cut to 200 of \d+ bytes/);
+  });
+
+  it('says so if only the scans fail with texts', async () => {
+    const systems = writeScanSystem('none', 'application/json');
+    const { obligations } = await campaign({ ...flags, systems, seeds: '1..2' });
+    const entry = obligations?.find(({ name }) => name === 'texts as values');
+    expect(entry).toMatchObject({ isRequired: false, exercised: 0 });
+    expect(entry?.reason).toContain('dtest run kv-scan --value-sizes 16');
   });
 
   it('shares its seeds among the workloads that fit the client, also in shards', async () => {

@@ -2,6 +2,7 @@
 // engines treat long values differently, but checkers and stories need only to tell values apart.
 import { type Key, type Outcome, isFaultEvent } from '../../core/history/event.ts';
 import type { History } from '../../core/history/history.ts';
+import { longTextHeader } from '../../core/history/long-text.ts';
 import type { Json } from '../../core/json.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { System } from '../../core/system/system.ts';
@@ -81,11 +82,6 @@ export function withLongValues(
   return { ...system, driver: { ...driver, connect } };
 }
 
-/**
- * A text begins with a letter, so that what is left of it cannot pass for another number. The number is a
- * word of its own, by which stories find the value in files and messages.
- */
-const header = /v-(\d{1,15})-/;
 const maxQuotedLength = 20;
 
 class LongValues {
@@ -131,7 +127,7 @@ class LongValues {
   }
 
   #decode(text: string, isParsed: boolean): number | string | undefined {
-    const match = header.exec(text);
+    const match = longTextHeader.exec(text);
     const number = Number(match?.[1]);
     const written = match && createText(number, this.#chooseLength(number));
     if (!written) return undefined;
@@ -151,7 +147,7 @@ class LongValues {
 /** Returns undefined if the length is too small to hold the number. */
 function createText(number: number, length = 0): string | undefined {
   const start = `v-${number}-`;
-  if (length < start.length || !header.test(start)) return undefined;
+  if (length < start.length || !longTextHeader.test(start)) return undefined;
   const offset = rngOf(number, 'offset').int(0, fillerLength - 1);
   return start + getFiller(offset + length).slice(offset, offset + length - start.length);
 }

@@ -1,4 +1,5 @@
 import { isLargeInteger, toRawNumber } from '../../../core/exact-json.ts';
+import { isLongText } from '../../../core/history/long-text.ts';
 import type { Json } from '../../../core/json.ts';
 import { assertKnown } from '../../../core/options/nearest.ts';
 import { discoverInHeaders, discoverSecrets } from '../../../core/secrets/discover.ts';
@@ -91,9 +92,10 @@ const jsonStart = /^(?:\[|\{\s*["\]}])/;
 
 /** A service stores a value from a text or form body as a string. */
 function parseTextRequest(text: string): ParsedRequest {
-  const request = parseRequest(text);
-  const { body = '' } = request;
-  const isPlainBody = body.includes('{key}') && !jsonStart.test(body);
+  const parsed = parseRequest(text);
+  const { body = '' } = parsed;
+  const request = { ...parsed, hasTextBody: !jsonStart.test(body) };
+  const isPlainBody = request.hasTextBody && body.includes('{key}');
   if (isPlainBody) return { ...request, sendsStrings: true, isPlainBody };
   return bareValue.test(body) ? { ...request, sendsStrings: true } : request;
 }
@@ -149,6 +151,11 @@ export interface ParsedRequest {
   readonly pattern?: RegExp;
   /** Whether values are sent inside strings or paths, so that a returned string may encode any value. */
   readonly sendsStrings: boolean;
+  /**
+   * Whether the body is declared as text. A long value then gets no quotes, which would become a part of
+   * it, and break the scans of a store that escapes nothing.
+   */
+  readonly hasTextBody?: boolean;
   /** Set if the body is not JSON, and has the key, which then gets no quotes. */
   readonly isPlainBody?: boolean;
   /** Whether the client looks for refusals in the responses to writes. If so, the `false` of a cas need not be a mismatch. */
@@ -233,7 +240,7 @@ function parseLocation(text: string): ValueLocation {
 
 /** Substitutes the placeholders: as JSON values outside quotes, and as text inside quotes and paths. */
 export function renderRequest(
-  { path, body, codec, isPlainBody }: ParsedRequest,
+  { path, body, codec, hasTextBody, isPlainBody }: ParsedRequest,
   given: Readonly<Record<string, Json>>,
 ): { readonly path: string; readonly body: string | undefined } {
   const argumentOf = (word: string): Json =>
@@ -244,10 +251,12 @@ export function renderRequest(
   };
   const inText = (text: string): string =>
     text.replaceAll(placeholder, (_, word: string) => JSON.stringify(textOf(word)).slice(1, -1));
+  const formatValue = (value: Json): string =>
+    hasTextBody === true && isLongText(value) ? value : codec.stringify(value);
   const inJson = (part: string): string =>
     part.startsWith('"')
       ? inText(part)
-      : part.replaceAll(placeholder, (_, word: string) => codec.stringify(argumentOf(word)));
+      : part.replaceAll(placeholder, (_, word: string) => formatValue(argumentOf(word)));
   return {
     path: path.replaceAll(placeholder, (_, word: string) => encodeURIComponent(textOf(word))),
     body:
