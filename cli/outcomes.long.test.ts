@@ -96,18 +96,24 @@ export default defineModel({
   step() { writeFileSync(${JSON.stringify(marker)}, ''); for (;;); },
 });`;
 
+const stuckCheck = () =>
+  `check ${writeHistory('valid.jsonl', 1)} --model ./${write('stuck.mjs', stuckModel)}`;
+
 type Ending =
   | 'pass'
   | 'violation'
   | 'missed limit'
   | 'too little evidence'
   | 'failed start'
+  | 'time limit'
   | 'SIGTERM';
 
 /** The status and the command line, or why the command cannot end so. `terminate` gets SIGTERM under load. */
 type Cell = readonly [Status, () => string | Promise<string>, 'terminate'?] | string;
 
 const noLimits = 'it has no limits';
+const noTimeLimit = 'it has no limit that cuts its work short';
+const limitedCampaign = () => `${campaign('correct', '1h')} --time-limit 2s`;
 
 const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
   run: {
@@ -116,6 +122,7 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
     'missed limit': ['thresholdMissed', () => `${run('correct')} --threshold throughput>5000`],
     'too little evidence': ['unknown', () => run('missing-log')],
     'failed start': ['error', () => run('broken')],
+    'time limit': noTimeLimit,
     SIGTERM: ['unknown', () => run('announcing', '1h'), 'terminate'],
   },
   replay: {
@@ -133,6 +140,7 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
       'error',
       async () => `replay ${await save(run('correct'))} --system ${createSystem('broken')}`,
     ],
+    'time limit': noTimeLimit,
     SIGTERM: [
       'unknown',
       async () =>
@@ -146,6 +154,7 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
     'missed limit': noLimits,
     'too little evidence': ['unknown', () => campaign('missing-log')],
     'failed start': ['unknown', () => campaign('broken')],
+    'time limit': ['unknown', limitedCampaign],
     SIGTERM: ['unknown', () => campaign('announcing', '1h'), 'terminate'],
   },
   // `merge` and `compare` take only a moment, so it is the command that made their input that gets SIGTERM.
@@ -155,6 +164,7 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
     'missed limit': noLimits,
     'too little evidence': ['unknown', async () => `merge ${await save(campaign('missing-log'))}`],
     'failed start': ['badInput', () => 'merge absent'],
+    'time limit': ['unknown', async () => `merge ${await save(limitedCampaign())}`],
     SIGTERM: [
       'unknown',
       async () => `merge ${await save(campaign('announcing', '1h'), executeAndTerminate)}`,
@@ -170,6 +180,7 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
     ],
     'too little evidence': ['unknown', () => `${bench('correct')} --journal off`],
     'failed start': ['error', () => bench('broken')],
+    'time limit': noTimeLimit,
     SIGTERM: ['unknown', () => bench('announcing', '5m'), 'terminate'],
   },
   compare: {
@@ -179,6 +190,7 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
     'missed limit': ['thresholdMissed', async () => compare(await saveBaseline('slow'))],
     'too little evidence': ['unknown', async () => compare(await save(bench('correct')))],
     'failed start': ['badInput', () => compare('absent')],
+    'time limit': noTimeLimit,
     SIGTERM: [
       'unknown',
       async () => compare(await save(bench('announcing', '5m'), executeAndTerminate)),
@@ -190,11 +202,8 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
     'missed limit': noLimits,
     'too little evidence': ['unknown', () => `check ${write('empty.jsonl', '')}`],
     'failed start': ['badInput', () => 'check absent.jsonl'],
-    SIGTERM: [
-      'unknown',
-      () => `check ${writeHistory('valid.jsonl', 1)} --model ./${write('stuck.mjs', stuckModel)}`,
-      'terminate',
-    ],
+    'time limit': ['unknown', () => `${stuckCheck()} --timeout 1s`],
+    SIGTERM: ['unknown', stuckCheck, 'terminate'],
   },
   explore: {
     pass: ['valid', () => `explore ${createSystem('correct')} --pin 'fin after test>web GET /a'`],
@@ -202,6 +211,7 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
     'missed limit': noLimits,
     'too little evidence': ['unknown', () => `explore ${createSystem('correct')}`],
     'failed start': ['error', () => `explore ${createSystem('broken')}`],
+    'time limit': noTimeLimit,
     SIGTERM: ['unknown', () => `explore ${createSystem('announcing', 1)}`, 'terminate'],
   },
 };
@@ -305,12 +315,38 @@ describe.each(Object.keys(table))('all outputs of dtest %s agree', (command) => 
     const text = await executeAndCheck(line, status, execute);
     expect(readHeadline(text), text.stdout).toBe(headlines[status]);
     const { stdout } = await executeAndCheck(`${line} --json`, status, execute);
-    const { schema, exitCode, outcome } = JSON.parse(stdout) as Record<string, unknown>;
+    const { schema, exitCode, outcome, path } = JSON.parse(stdout) as Record<string, unknown>;
+    if (['campaign', 'merge'].includes(command) && status !== 'badInput')
+      expect(JSON.parse(read(String(path), 'summary.json'))).toMatchObject({ exitCode });
     expect({ exitCode, outcome }).toMatchObject({
       exitCode: exitCodes[status],
       outcome: { status },
     });
     expectFits('outcome.json', { schema, exitCode, outcome });
+  });
+});
+
+describe('a campaign that is cut short', () => {
+  it('reports a violation in the run on real nodes that it had to end', async () => {
+    const line = `${campaign('wrong', '1h')} --json`;
+    const { stdout } = await executeAndCheck(line, 'invalid', executeAndTerminate);
+    expect(stdout).toContain('987654321');
+  });
+
+  it('abandons a simulated run at its time limit', async () => {
+    const line = 'campaign raft --swarm off --time 1000h --workers 1 --time-limit 1s --json';
+    const { stdout } = await executeAndCheck(line, 'unknown', executeInSubprocess);
+    expect(JSON.parse(stdout)).toMatchObject({ done: 0, reachedTimeLimit: true });
+  });
+
+  it('abandons its preparation at its time limit', async () => {
+    const system = write(
+      'slow/system.mjs',
+      'await new Promise(() => setInterval(() => {}, 1000));',
+    );
+    const line = `campaign ./${system} --time-limit 1s`;
+    const { stdout } = await executeAndCheck(line, 'unknown', executeInSubprocess);
+    expect(stdout).toBe('? UNKNOWN  cut short by --time-limit before there was a verdict');
   });
 });
 

@@ -56,15 +56,17 @@ export async function buildWithProgress(
   system: System,
   world: string,
   onNote: ((line: string) => void) | undefined,
+  signal?: AbortSignal,
 ): Promise<void> {
   if (!isWorldName(world)) return;
   const { launch } = system;
   if (worldTraits[world].hasVirtualTime) {
     assertWorldSupported(system, world);
     // The container of a Mac gets the programs already built.
-    if (!hasHost()) await buildEach(listSimulatedPackages(launch), createSimulatorBuild, onNote);
+    if (!hasHost())
+      await buildEach(listSimulatedPackages(launch), createSimulatorBuild, onNote, signal);
   } else if (usesHostBuild(launch, world)) {
-    await buildEach(listNodePackages(launch), createOrdinaryBuild, onNote);
+    await buildEach(listNodePackages(launch), createOrdinaryBuild, onNote, signal);
   }
 }
 
@@ -73,6 +75,7 @@ export async function buildEach(
   sources: readonly GoPackage[],
   createBuild: (source: GoPackage) => Build<unknown>,
   onNote: ((line: string) => void) | undefined,
+  signal?: AbortSignal,
 ): Promise<void> {
   for (const source of sources) {
     const heading = `building ${source.path} with go`;
@@ -84,7 +87,7 @@ export async function buildEach(
       const latest = packages.length === 0 ? '' : `, the latest ${String(packages.at(-1))}`;
       onNote?.(`${heading}: ${plural(packages.length, 'package')} in ${seconds} s${latest}`);
     }, progressIntervalMs);
-    await buildInBackground(createBuild(source), (name) => packages.push(name));
+    await buildInBackground(createBuild(source), (name) => packages.push(name), signal);
   }
 }
 

@@ -77,7 +77,7 @@ export async function prepareTest(
   world: WorldName,
   options: ProgressOptions & Pick<MeasureOptions, 'needsCode'>,
 ): Promise<PreparedTest> {
-  await buildWithProgress(parts.system, world, options.onNote);
+  await buildWithProgress(parts.system, world, options.onNote, options.signal);
   const draft = createPlan(parts, world, choices);
   const isWideSwarm = choices.swarm === 'wide';
   const measurement = await measureProgram(draft, parts, { ...options, isWideSwarm });

@@ -48,7 +48,7 @@ export default class Campaign extends TestCommand {
     nemesis: 'Faults to inject; see `dtest list faults`.',
     seeds: 'Seeds for each combination, such as 1..1000.',
     workers: 'Number of parallel runs.',
-    'time-limit': 'Stop after this much time.',
+    'time-limit': 'End within this time.',
     'fail-fast': 'Stop at the first failure.',
     resume: 'Resume a campaign.',
     junit: 'Write a JUnit XML report for CI.',

@@ -38,7 +38,7 @@ type Simulating = CampaignStep & { readonly phase: 'simulating' };
  */
 export function describeCampaign({ step, tasks }: CampaignState): string {
   const work = describeTasks(tasks);
-  if (step === undefined) return work ?? waitingText;
+  if (step === undefined) return work ?? 'waiting for the first result';
   if (step.phase === 'saving' && step.examined !== undefined) {
     const { done, total, runs } = step.examined;
     const goal = `finding the fault that bug ${Math.min(done + 1, total)} of ${total} needs`;
@@ -57,7 +57,8 @@ export function describeCampaign({ step, tasks }: CampaignState): string {
   return parts.join(' · ');
 }
 
-export const waitingText = 'waiting for the first result';
+/** What a campaign does before it reports anything. */
+export const waitingText = 'building and measuring the system';
 
 /** Names the oldest task, which is the one that a user who waits is waiting for. */
 function describeTasks([oldest, ...others]: readonly CampaignTask[]): string | undefined {

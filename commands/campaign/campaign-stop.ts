@@ -1,13 +1,11 @@
-import { startTimer } from '../../worlds/shared/timer.ts';
 import type { ResultLine } from './result-line.ts';
+import type { TimeLimit } from './time-limit.ts';
 import { findTermination } from '../../core/concurrent/termination.ts';
 
 export interface CampaignLimits {
   readonly workers: number;
   /** Whether `workers` is only a limit, below which as many start as will pay. */
   readonly mayUseFewer?: boolean;
-  /** Wall-clock time limit, or null for none. */
-  readonly timeMs: number | null;
   /** Stop after this many failures, or null for no limit. */
   readonly failures: number | null;
   /** Number of runs to save for each bug. */
@@ -25,7 +23,7 @@ export const completeEnding: Ending = { endedEarly: null, reachedTimeLimit: fals
 /**
  * Stops a campaign early on a time limit, a failure limit or an interrupt, and reports the reason.
  */
-export interface CampaignStop extends Disposable {
+export interface CampaignStop {
   readonly signal: AbortSignal;
   /** A run that `isKnown` shows only known bugs, and is no failure. */
   consider(line: ResultLine, isKnown?: boolean): void;
@@ -36,51 +34,63 @@ export interface CampaignStop extends Disposable {
   why(): Ending;
 }
 
+export interface StopOptions extends Pick<CampaignLimits, 'failures'> {
+  readonly timeLimit: TimeLimit;
+  /** Whether new bugs get experiments after the last seed. */
+  readonly hasExperiments: boolean;
+}
+
+/** The share of a time limit that is kept for the experiments, and at most for the runs in progress. */
+const reservedShare = 0.2;
+
+const timeLimitEnding: Ending = { endedEarly: 'the time limit ran out', reachedTimeLimit: true };
+
 /**
- * Creates the signal that stops a campaign at its time limit, its failure limit or an interrupt. A
- * mistake in the system file stops it too, unless a conclusive run has shown that seeds can avoid it.
+ * Creates the signal after which a campaign begins no further seed. The first reason counts. A mistake in
+ * the system file is one too, unless a conclusive run has shown that seeds can avoid it.
  */
-export function createCampaignStop(
-  { timeMs, failures }: CampaignLimits,
-  interrupted: AbortSignal | undefined,
-): CampaignStop {
-  const enough = new AbortController();
-  const late = new AbortController();
-  const cancel = timeMs === null ? undefined : startTimer(timeMs, () => late.abort());
-  let failed = 0;
-  let hasConclusiveRun = false;
-  let hasMistake = false;
+export function createCampaignStop(options: StopOptions): CampaignStop {
+  const { failures, timeLimit, hasExperiments } = options;
+  const stopped = new AbortController();
+  const signal = AbortSignal.any([stopped.signal, timeLimit.signal]);
   const errors: unknown[] = [];
+  let ending: Ending | undefined;
+  const end = (endedEarly: string): void => endWith({ endedEarly, reachedTimeLimit: false });
+  const endWith = (first: Ending): void => {
+    if (!signal.aborted) ending = first;
+    stopped.abort();
+  };
+  let failed = 0;
+  let longestMs = 0;
+  let hasConclusiveRun = false;
+  /** A run that the limit would cut short is wasted. */
+  const isTimeShort = (): boolean => {
+    const { totalMs, elapsedMs } = timeLimit;
+    const neededMs = hasExperiments && failed > 0 ? Infinity : longestMs;
+    return totalMs - elapsedMs < Math.min(neededMs, reservedShare * totalMs);
+  };
   return {
-    signal: AbortSignal.any([enough.signal, late.signal, ...(interrupted ? [interrupted] : [])]),
-    consider({ outcome, concernsSystemFile }, isKnown = false) {
+    signal,
+    consider({ outcome, concernsSystemFile, wallMs }, isKnown = false) {
       hasConclusiveRun ||= outcome !== 'unknown';
-      hasMistake ||= concernsSystemFile === true && !hasConclusiveRun;
-      if (hasMistake) enough.abort();
+      if (concernsSystemFile === true && !hasConclusiveRun)
+        end('ended early, because the system file needs a correction');
       if (!isKnown && (outcome === 'invalid' || outcome === 'crashed')) failed++;
-      if (failures !== null && failed >= failures) enough.abort();
+      if (failures !== null && failed >= failures)
+        end(failures === 1 ? 'ended at the first failure' : `ended after ${failed} failures`);
+      longestMs = Math.max(longestMs, wallMs);
+      if (isTimeShort()) endWith(timeLimitEnding);
     },
     errors,
     fail(error) {
       errors.push(error);
-      enough.abort();
+      end('ended by an error');
     },
     why() {
-      if (errors.length > 0) return { endedEarly: 'ended by an error', reachedTimeLimit: false };
-      if (interrupted?.aborted === true) {
-        const endedEarly = findTermination(interrupted)?.message ?? 'ended early by the user';
-        return { endedEarly, reachedTimeLimit: false };
-      }
-      if (late.signal.aborted)
-        return { endedEarly: 'the time limit ran out', reachedTimeLimit: true };
-      if (hasMistake) {
-        const endedEarly = 'ended early, because the system file needs a correction';
-        return { endedEarly, reachedTimeLimit: false };
-      }
-      const endedEarly =
-        failures === 1 ? 'ended at the first failure' : `ended after ${failed} failures`;
+      if (ending !== undefined) return ending;
+      if (timeLimit.isReached) return timeLimitEnding;
+      const endedEarly = findTermination(timeLimit.signal)?.message ?? 'ended early by the user';
       return { endedEarly, reachedTimeLimit: false };
     },
-    [Symbol.dispose]: () => cancel?.(),
   };
 }

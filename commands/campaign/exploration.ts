@@ -2,6 +2,7 @@ import { plural } from '../../reports/format.ts';
 import { UsageError } from '../../core/failure.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
+import { findTermination } from '../../core/concurrent/termination.ts';
 import { type SeedCoverage, selectParents } from './breeding.ts';
 import { parseCombinationFlags } from './campaign-plan.ts';
 import { type Planner, createPlanner } from './combinations.ts';
@@ -29,7 +30,7 @@ export async function exploreSeeds(
       'expected --breed with --world sim, a swarm, and a system with coverage points, such as raft; got no such combination, so leave it out',
     );
   }
-  await using pool = createSimulatorPool(options.workers);
+  await using pool = createSimulatorPool(options.workers, options.signal);
   const bred: Planner[] = [];
   for (const each of planners)
     bred.push(canBreed(each) ? await exploreCombination(each, pool, options) : each);
@@ -58,7 +59,10 @@ async function exploreCombination(
       onResult: ({ plan: { seed } }, { reached = [] }) => void generation.push({ seed, reached }),
     });
     if (signal?.aborted === true)
-      throw new UsageError('ended by the user before the campaign began; nothing is saved');
+      throw (
+        findTermination(signal) ??
+        new UsageError('ended by the user before the campaign began; nothing is saved')
+      );
     const { combination, parts } = planner;
     const parents = [...(combination.parents ?? []), ...selectParents(generation, earlier)];
     earlier.push(...generation);

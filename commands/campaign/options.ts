@@ -138,7 +138,8 @@ export const campaignOptions = {
     kind: 'text',
     group: 'Execution',
     valueName: 'DURATION',
-    description: 'Stop after this much wall-clock time, such as 10m.',
+    description:
+      'End within this wall-clock time, such as 10m, which includes builds, experiments and saving. Cleaning up may take 10 s more.',
   },
   failFast: {
     kind: 'switch',

@@ -95,6 +95,7 @@ export function createSimulatorPool(size: PoolSize, interrupted?: AbortSignal): 
     { size, interrupted },
   );
   const saving = { budgetFactor: saveFactor };
+  let longestMs = 0;
   return {
     countWorkers: executor.countWorkers,
     simulateAll: (jobs, { signal, onResult, onUnconfirmed }) =>
@@ -102,7 +103,12 @@ export function createSimulatorPool(size: PoolSize, interrupted?: AbortSignal): 
         stop: signal,
         onInterim: (job, digest) => onUnconfirmed?.(job, digest),
         async onResult(job, result) {
-          if (result.kind === 'abandoned') return;
+          if (result.kind === 'abandoned') {
+            if (isProbablyHung(result.wallMs, longestMs))
+              onUnconfirmed?.(job, createSuspicionDigest(describeHang(result.wallMs)));
+            return;
+          }
+          longestMs = Math.max(longestMs, result.wallMs);
           const digest = result.kind === 'done' ? result.value : toDigest(result);
           await onResult(job, digest, result.wallMs);
         },
@@ -133,6 +139,19 @@ export function createSimulatorPool(size: PoolSize, interrupted?: AbortSignal): 
     },
     [Symbol.asyncDispose]: () => executor[Symbol.asyncDispose](),
   };
+}
+
+/** With less, a pause of the machine would make a run of milliseconds look hung. */
+const minHangMs = 10_000;
+const hangFactor = 10;
+
+/** A time limit may come before a run's own limit. The other workers' passes must not hide a run that hangs. */
+function isProbablyHung(wallMs: number, longestMs: number): boolean {
+  return longestMs > 0 && wallMs > Math.max(minHangMs, hangFactor * longestMs);
+}
+
+function describeHang(wallMs: number): string {
+  return `the run had not ended after ${Math.round(wallMs / 1000)} s, over ${hangFactor} times as long as any other took`;
 }
 
 interface ClusterPoolOptions extends ExecutorOptions {

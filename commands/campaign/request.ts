@@ -1,7 +1,6 @@
 import { takeFirst } from '../../core/collections/first-of.ts';
 import { count, plural } from '../../reports/format.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
-import { parseDuration } from '../../plan/options/durations.ts';
 import { UsageError } from '../../core/failure.ts';
 import { toFlagName } from '../../plan/options/accept.ts';
 import { formatArguments } from '../../plan/options/arguments.ts';
@@ -99,14 +98,13 @@ type ProgressCallbacks = Pick<ExplorationOptions, 'signal' | 'onNote'>;
 type OpenedCampaign = Omit<CampaignRequest, 'limits' | 'queue' | 'store' | 'trustValues'>;
 
 function resolveLimits(
-  { world, workers, timeLimit, failFast, maxFailures, save }: CampaignChoices,
+  { world, workers, failFast, maxFailures, save }: CampaignChoices,
   specified: ReadonlySet<string>,
 ): CampaignLimits {
   return {
     // Clusters on one machine compete for CPU.
     workers: worldTraits[world].hasVirtualTime || specified.has('workers') ? workers : 1,
     mayUseFewer: !specified.has('workers'),
-    timeMs: timeLimit === undefined ? null : parseDuration(timeLimit, '--time-limit'),
     failures: failFast ? 1 : (maxFailures ?? null),
     save,
   };

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { Plan } from '../../core/run/run.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
+import { startTimer } from '../../worlds/shared/timer.ts';
 import { createAnnouncer } from './announcer.ts';
 import { openCampaignJournal, resultsFile, unconfirmedFile } from './campaign-directory.ts';
 import type { CampaignLimits, CampaignStop } from './campaign-stop.ts';
@@ -10,8 +11,9 @@ import type { SimulateAllOptions, SimulationJob } from './pool.ts';
 import type { CampaignRequest } from './request.ts';
 import { type ResultLine, createResultLine } from './result-line.ts';
 import type { RunId } from './run-order.ts';
-import { type FailureSaver, maxWaitMs } from './saver.ts';
+import { type FailureSaver, getWaitMs } from './saver.ts';
 import type { Confirmation } from './thread.ts';
+import type { TimeLimit } from './time-limit.ts';
 import type { UnconfirmedLine } from './unconfirmed.ts';
 
 type Job = SimulationJob & RunId;
@@ -19,6 +21,7 @@ type Job = SimulationJob & RunId;
 export interface IntakeOptions extends Pick<ProgressOptions, 'onNote'> {
   readonly saver: FailureSaver;
   readonly stop: CampaignStop;
+  readonly timeLimit: TimeLimit;
   /** Receives a message for each file of results that could not be written. */
   readonly unwritten: string[];
   readonly countWorkers: () => number;
@@ -35,7 +38,7 @@ export interface ResultIntake extends AsyncDisposable {
 
 export async function openResultIntake(
   request: CampaignRequest,
-  { saver, stop, unwritten, countWorkers, onNote, onAdvance }: IntakeOptions,
+  { saver, stop, timeLimit, unwritten, countWorkers, onNote, onAdvance }: IntakeOptions,
 ): Promise<ResultIntake> {
   const { tally, groups, bugs, unconfirmed } = request.earlier;
   const cleanup = new AsyncDisposableStack();
@@ -43,7 +46,7 @@ export async function openResultIntake(
     cleanup.use(await openCampaignJournal<ResultLine>(join(request.path, name), unwritten));
   const resultJournal = await openJournal(resultsFile);
   const unconfirmedJournal = await openJournal(unconfirmedFile);
-  const confirmations = cleanup.use(openConfirmations(request.limits, stop.signal));
+  const confirmations = cleanup.use(openConfirmations(request.limits, timeLimit, stop.signal));
   const announcer = createAnnouncer(request, { confirmations, onNote, countWorkers });
   const record = (job: Job, { digest, saved }: Confirmation, wallMs: number): void => {
     if (cleanup.disposed) return;
@@ -103,10 +106,11 @@ export async function openResultIntake(
 /** Failures are held back until the campaign stops or has run for a while. A limit needs each one counted at once. */
 function openConfirmations(
   { failures, save }: CampaignLimits,
+  timeLimit: TimeLimit,
   stopped: AbortSignal,
 ): ConfirmationQueue & Disposable {
   const confirmations = new ConfirmationQueue({ holds: failures === null && save === 1 });
-  const timer = setTimeout(() => confirmations.release(), maxWaitMs);
+  const cancel = startTimer(getWaitMs(timeLimit), () => confirmations.release());
   stopped.addEventListener('abort', () => confirmations.release());
-  return Object.assign(confirmations, { [Symbol.dispose]: () => clearTimeout(timer) });
+  return Object.assign(confirmations, { [Symbol.dispose]: cancel });
 }

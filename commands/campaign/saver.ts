@@ -13,6 +13,7 @@ import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './pool.ts';
 import type { Tally } from './tally.ts';
 import type { Confirmation, SaveOptions, SaveResult } from './thread.ts';
+import type { TimeLimit } from './time-limit.ts';
 import type { Journal } from '../../results/journal.ts';
 import { pointLatestAt } from '../../results/latest.ts';
 
@@ -29,8 +30,8 @@ export interface SaverOptions {
   readonly bugs: BugTally;
   readonly tally: Tally;
   readonly pool: Pick<RunPool, 'save' | 'confirm' | 'experiments'>;
-  /** Once it has aborted, no seed is simulated again for a milder example or for a stack. */
-  readonly interrupted?: AbortSignal | undefined;
+  /** Once its signal has aborted, no seed is simulated again for a milder example or for a stack. */
+  readonly timeLimit: TimeLimit;
 }
 
 type KnownRun = Pick<Digest, 'firstRun'> & Pick<Confirmation, 'saved'>;
@@ -39,8 +40,13 @@ type KnownRun = Pick<Digest, 'firstRun'> & Pick<Confirmation, 'saved'>;
 const maxSaved = 200;
 
 /** A campaign waits this long for milder examples. In a longer one, the user wants a report with which to begin debugging. */
-export const maxWaitMs = 60_000;
+const maxWaitMs = 60_000;
 const catchUpIntervalMs = 1000;
+
+/** Returns how long a campaign waits for milder examples. It must still save and examine them within its time limit. */
+export function getWaitMs({ totalMs, elapsedMs }: TimeLimit): number {
+  return Math.min(maxWaitMs, totalMs / 4 - elapsedMs);
+}
 
 /** Starts saving failures while a campaign continues. */
 export async function openFailureSaver(options: SaverOptions): Promise<FailureSaver> {
@@ -66,13 +72,14 @@ export class FailureSaver implements AsyncDisposable {
   readonly #begun = new Set<ResultLine>();
   readonly #firstRuns = new WeakMap<ResultLine, Digest['firstRun']>();
   readonly #drafts: Map<string, ResultLine>;
-  #catchUpAtMs = performance.now() + maxWaitMs;
+  #catchUpAtMs: number;
 
   constructor(options: SaverOptions, journal: Journal<SavedLine>, problems: string[]) {
     this.#options = options;
     this.#target = { store: options.store, facts: { campaign: options.path } };
     this.#journal = journal;
     this.#drafts = new Map(listDrafts(options.bugs));
+    this.#catchUpAtMs = performance.now() + getWaitMs(options.timeLimit);
     this.problems = problems;
   }
 
@@ -105,13 +112,13 @@ export class FailureSaver implements AsyncDisposable {
 
   /** Waits for all saves, and saves the examples that are missing. Then it makes the example of the first bug the latest run. */
   async finished(): Promise<void> {
-    const { each, store, bugs, groups, interrupted } = this.#options;
+    const { each, store, bugs, groups, timeLimit } = this.#options;
     await Promise.all(this.#saving);
     if (each === 0) return;
     await this.#saveMildest((group, plan) => {
       // A program's confirmation is its example, and a milder one would cost as much as a further seed.
       const isAffordable = each > 1 || getNodeKind(plan) !== 'program';
-      return lacksExample(group) || (isAffordable && interrupted?.aborted !== true);
+      return lacksExample(group) || (isAffordable && !timeLimit.signal.aborted);
     });
     await this.#journal.flush();
     const latest = findLatest(bugs) ?? groups.findSmallestSavedFailure();
@@ -126,9 +133,9 @@ export class FailureSaver implements AsyncDisposable {
     path: string,
     experiments: readonly BugExperiment[],
   ): Promise<void> {
-    const { pool, interrupted } = this.#options;
+    const { pool, timeLimit } = this.#options;
     this.#drafts.delete(path);
-    const annotation = { path, experiments, readsStacks: interrupted?.aborted !== true };
+    const annotation = { path, experiments, readsStacks: !timeLimit.signal.aborted };
     const unwritten = (await pool.experiments?.annotate(this.#planFor(line), annotation)) ?? [];
     this.problems.push(...unwritten.map((problem) => `seed ${line.seed}: ${problem}`));
   }

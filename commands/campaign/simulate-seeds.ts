@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { CampaignSummary, OutcomeCounts } from '../../core/run/campaign-summary.ts';
 import type { CampaignProgressFile, WorkerStats } from '../../results/campaign-progress.ts';
 import { startProgressFile } from '../../results/progress-file.ts';
@@ -13,7 +12,7 @@ import type { RunId } from './run-order.ts';
 import { type CompletedRuns, assertReproducible } from './saved-progress.ts';
 import { completeEnding, createCampaignStop } from './campaign-stop.ts';
 import { type CampaignRequest, countRuns, countRunsPerCombination } from './request.ts';
-import { type FailureSaver, openFailureSaver } from './saver.ts';
+import { openFailureSaver } from './saver.ts';
 import { iterateSeeds } from './seeds.ts';
 import { includesRun } from './seed-shares.ts';
 import {
@@ -25,9 +24,9 @@ import {
 import { summarizeCampaign } from './summarize.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { addCodeCoverage } from './code-coverage.ts';
-import { abandonAfterTermination } from '../../core/concurrent/termination.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { messageOf } from '../../core/message-of.ts';
+import type { TimeLimit } from './time-limit.ts';
 import { type CampaignTask, watchTasks } from './tasks.ts';
 import { type IntakeOptions, type ResultIntake, openResultIntake } from './result-intake.ts';
 
@@ -62,26 +61,27 @@ export interface CampaignListener extends ProgressOptions<CampaignStep> {
   readonly onTasks?: ((tasks: readonly CampaignTask[]) => void) | undefined;
 }
 
-/** Executes all remaining runs of a campaign, and summarizes all completed ones. The command began at `startMs`. */
+/** Executes all remaining runs of a campaign, and summarizes all completed ones. */
 export async function simulateSeeds(
   request: CampaignRequest,
-  progress: CampaignListener,
-  startMs: number,
+  progress: Omit<CampaignListener, 'signal'>,
+  timeLimit: TimeLimit,
 ): Promise<CampaignSummary> {
   const { limits, planners, plan, path, store, earlier } = request;
   const before = earlier.tally.done();
   const isSimulated = planners.some((each) => worldTraits[each.planFor(0).world].isDeterministic);
   await using pool = watchTasks(
     isSimulated
-      ? createSimulatorPool(choosePoolSize(request), progress.signal)
+      ? createSimulatorPool(choosePoolSize(request), timeLimit.signal)
       : createClusterPool({
           workers: limits.workers,
           store,
           campaign: path,
-          interrupted: progress.signal,
+          interrupted: timeLimit.signal,
         }),
     (tasks) => progress.onTasks?.(tasks),
   );
+  progress.onTasks?.([]);
   // Only simulated runs are deterministic.
   if (isSimulated && before < countRuns(request)) await assertReproducible(earlier, planners, pool);
   const searchStartMs = performance.now();
@@ -99,12 +99,13 @@ export async function simulateSeeds(
     bugs,
     tally,
     pool: archive,
-    interrupted: progress.signal,
+    timeLimit,
   });
   const unwritten: string[] = [];
-  using stop = createCampaignStop(limits, progress.signal);
+  const stop = createCampaignStop({ ...limits, timeLimit, hasExperiments: isSimulated });
   await runRemaining(request, {
     stop,
+    timeLimit,
     pool: remote ?? pool,
     localPool: pool,
     workers: () => remote?.workers() ?? [],
@@ -115,7 +116,7 @@ export async function simulateSeeds(
   const ending = tally.done() < countRuns(request) ? stop.why() : completeEnding;
   const earlierMs = earlier.wallMs / pool.countWorkers();
   const searchMs = earlierMs + performance.now() - searchStartMs;
-  await examineNewBugs(request, { pool, saver }, progress).catch(stop.fail);
+  await examineNewBugs(request, { localPool: pool, saver, timeLimit, progress }).catch(stop.fail);
   const errors = [...new Set(stop.errors.map((error) => maskSecrets(messageOf(error))))];
   const summary = summarizeCampaign({
     plan,
@@ -129,7 +130,7 @@ export async function simulateSeeds(
     regressionTests: listRegressionTests(bugs.scopes, request.shard),
     workers: remote === null ? pool.countWorkers() : countThreads(remote.workers()),
     totals: countRunsPerCombination(request),
-    elapsedMs: earlierMs + performance.now() - startMs,
+    elapsedMs: earlierMs + timeLimit.elapsedMs,
     searchMs,
     ...ending,
     problems: [
@@ -146,27 +147,31 @@ export async function simulateSeeds(
   return await addCodeCoverage(summary, tally);
 }
 
-/** The experiments may make a campaign with a time limit longer by this share of it. */
-const examinationShare = 0.2;
+/** After this share of a time limit, no run of an experiment begins, so that its report can still be written. */
+const experimentShare = 0.9;
 
 /** Runs the experiments, and writes the reports of the saved runs. */
 async function examineNewBugs(
   { limits, planners, earlier: { bugs } }: CampaignRequest,
-  { pool: { experiments: pool }, saver }: { readonly pool: RunPool; readonly saver: FailureSaver },
-  { signal, onProgress }: CampaignListener,
+  {
+    localPool,
+    saver,
+    timeLimit,
+    progress,
+  }: Pick<Executors, 'localPool' | 'saver' | 'timeLimit' | 'progress'>,
 ): Promise<void> {
+  const { experiments: pool } = localPool;
   if (pool === undefined) return;
-  const timeMs = limits.timeMs === null ? null : examinationShare * limits.timeMs;
-  using stop = createCampaignStop({ ...limits, timeMs }, signal);
   await examineBugs({
     bugs,
     planners,
     pool,
     saver,
     workers: limits.workers,
-    signal: stop.signal,
+    signal: timeLimit.signal,
+    hasTime: () => timeLimit.elapsedMs < experimentShare * timeLimit.totalMs,
     onRun: (examined) =>
-      onProgress?.({ phase: 'saving', pending: examined.total - examined.done, examined }),
+      progress.onProgress?.({ phase: 'saving', pending: examined.total - examined.done, examined }),
   });
   await saver.reportDrafts();
 }
@@ -193,27 +198,22 @@ function countThreads(workers: readonly WorkerStats[]): number {
 }
 
 interface Executors
-  extends Pick<QueuedRuns, 'workers'>, Pick<IntakeOptions, 'saver' | 'stop' | 'unwritten'> {
+  extends
+    Pick<QueuedRuns, 'workers'>,
+    Pick<IntakeOptions, 'saver' | 'stop' | 'timeLimit' | 'unwritten'> {
   readonly pool: Pick<QueuedRuns, 'simulateAll'>;
   /** For regression tests, whose plans the workers of a queue do not have. */
   readonly localPool: RunPool;
   readonly progress: ProgressOptions<CampaignStep>;
 }
 
-/** After SIGTERM, a cluster gets this long to stop, and its run to be checked. The summary needs the rest of the deadline. */
-const terminationGraceMs = 5000;
-
-function waitForGrace(finished: AbortSignal): Promise<void> {
-  return sleep(terminationGraceMs, undefined, { signal: finished });
-}
-
 /** Executes the remaining runs, and waits until failures are saved. */
 async function runRemaining(
   request: CampaignRequest,
-  { pool, localPool, workers, saver, stop, unwritten, progress }: Executors,
+  { pool, localPool, workers, saver, stop, timeLimit, unwritten, progress }: Executors,
 ): Promise<void> {
   const { tally, unconfirmed, done } = request.earlier;
-  const { signal, onProgress, onNote } = progress;
+  const { onProgress, onNote } = progress;
   for (const line of request.heading) onNote?.(line);
   const before = tally.done();
   const total = countRuns(request);
@@ -232,6 +232,7 @@ async function runRemaining(
   await using intake: ResultIntake = await openResultIntake(request, {
     saver,
     stop,
+    timeLimit,
     unwritten,
     onNote,
     countWorkers: () => countThreads(workers()) || localPool.countWorkers(),
@@ -245,7 +246,7 @@ async function runRemaining(
     return { schema: 1, ...now, outcomes: { ...outcomes, unconfirmed: runs } };
   });
   // After an error in one step, the later ones still confirm and save what has been found.
-  await abandonAfterTermination(signal, waitForGrace, async () => {
+  await timeLimit.bound(async () => {
     const executors = { pool: localPool, stop, unwritten, onUnconfirmed: intake.addUnconfirmed };
     await testFixedBugs(request, executors, progress).catch(stop.fail);
     const options = { signal: stop.signal, ...intake.listeners };

@@ -52,9 +52,10 @@ export function buildBlocking<Result>(build: Build<Result>): Result {
 export async function buildInBackground(
   build: Build<unknown>,
   onPackage: (name: string) => void,
+  cancelSignal: AbortSignal | undefined,
 ): Promise<void> {
   for (let step = build.next(); step.done !== true;) {
-    step = await compile(...step.value, onPackage).then(
+    step = await compile(...step.value, onPackage, cancelSignal).then(
       () => build.next(),
       (error: unknown) => build.throw(error),
     );
@@ -65,9 +66,11 @@ async function compile(
   source: GoPackage,
   options: GoOptions,
   onPackage: (name: string) => void,
+  cancelSignal: AbortSignal | undefined,
 ): Promise<void> {
   const flags = ['-v', ...(options.flags ?? [])];
-  const subprocess = execa(...prepareCommand('build', source, { ...options, flags }));
+  const [program, args, settings] = prepareCommand('build', source, { ...options, flags });
+  const subprocess = execa(program, args, { ...settings, ...(cancelSignal && { cancelSignal }) });
   const messages: string[] = [];
   for await (const line of subprocess.iterable({ from: 'stderr' })) {
     // Unlike a message, the path of a package has no space.
@@ -75,6 +78,7 @@ async function compile(
     else onPackage(line);
   }
   const { exitCode, code, signal } = await subprocess;
+  cancelSignal?.throwIfAborted();
   assertSucceeded('build', source, { exitCode, code, signal, stderr: messages.join('\n') });
 }
 

@@ -1,4 +1,4 @@
-import { findTermination } from '../../../core/concurrent/termination.ts';
+import { Termination, findTermination } from '../../../core/concurrent/termination.ts';
 import { messageOf } from '../../../core/failure.ts';
 import { maskSecrets } from '../../../core/secrets/mask.ts';
 import {
@@ -85,8 +85,8 @@ export class Publisher {
 
   /** Runs a test and publishes its outcome. An error is rethrown afterwards, for `main` to print. */
   async publish(test: () => Promise<TestOutcome | null>): Promise<void> {
-    const createCutShort = (): TestOutcome => {
-      const reason = `${findTermination(termination.signal)?.message} before there was a verdict`;
+    const createCutShort = (cause = findTermination(termination.signal)): TestOutcome => {
+      const reason = `${cause?.message} before there was a verdict`;
       return this.#announced ?? this.#createBare({ exitCode: exitCodes.unknown, reason });
     };
     using termination = watchTermination(() => this.#end(createCutShort()));
@@ -94,6 +94,10 @@ export class Publisher {
       const tested = await test();
       if (tested !== null) process.exitCode = await this.#end(tested);
     } catch (error) {
+      if (error instanceof Termination) {
+        process.exitCode = await this.#end(createCutShort(error));
+        return;
+      }
       const exitCode = getErrorExitCode(error);
       // Nodes and helpers may have received the signal too, so an error after it is only its echo.
       if (termination.signal.aborted && exitCode === exitCodes.error) {

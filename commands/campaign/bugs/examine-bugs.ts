@@ -34,12 +34,14 @@ export interface Examination {
   readonly workers: number;
   /** Once it has aborted, no further run begins, and each experiment keeps what it has shown. */
   readonly signal: AbortSignal;
+  /** Whether the time limit has room for a further run. */
+  readonly hasTime: () => boolean;
   /** Called before each run, with the bugs that are finished and the runs so far. */
   readonly onRun: (progress: Readonly<Record<'done' | 'total' | 'runs', number>>) => void;
 }
 
 export async function examineBugs(examination: Examination): Promise<void> {
-  const { bugs, planners, pool, saver, workers, signal, onRun } = examination;
+  const { bugs, planners, pool, saver, workers, signal, hasTime, onRun } = examination;
   const groups = bugs.listGroups().filter(isExaminable).slice(0, maxExaminedBugs);
   const progress = { done: 0, total: groups.length, runs: 0 };
   const examine = async ({ saved: [example], scope }: BugGroup): Promise<BugExperiment[]> => {
@@ -57,7 +59,7 @@ export async function examineBugs(examination: Examination): Promise<void> {
       timeMs: plan.timeMs,
       whole: saver.wholeRuns.get(path),
       async run(cut) {
-        if (signal.aborted || performance.now() > endMs) return undefined;
+        if (signal.aborted || !hasTime() || performance.now() > endMs) return undefined;
         onRun({ ...progress, runs: progress.runs++ });
         return pool.shorten(plan, cut);
       },
