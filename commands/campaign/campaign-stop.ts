@@ -27,6 +27,8 @@ export interface CampaignStop {
   readonly signal: AbortSignal;
   /** A run that `isKnown` shows only known bugs, and is no failure. */
   consider(line: ResultLine, isKnown?: boolean): void;
+  /** Stops the campaign, for a reason that its summary gives. */
+  readonly end: (endedEarly: string) => void;
   /** Stops the campaign for an error after which no further seed can run. */
   readonly fail: (error: unknown) => void;
   /** The errors that `fail` has received. */
@@ -81,6 +83,7 @@ export function createCampaignStop(options: StopOptions): CampaignStop {
       longestMs = Math.max(longestMs, wallMs);
       if (isTimeShort()) endWith(timeLimitEnding);
     },
+    end,
     errors,
     fail(error) {
       errors.push(error);

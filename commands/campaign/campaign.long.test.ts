@@ -84,6 +84,21 @@ describe('campaign', () => {
     expect(readResults(whole)).toEqual(readResults(await campaign(call)));
   });
 
+  it('names the first reason for an unknown run, and ends if that keeps recurring', async () => {
+    const notes: string[] = [];
+    const { valid, done, endedEarly } = await campaign({
+      ...small,
+      nemesis: 'kill',
+      nemesisInterval: '1h',
+      time: '1s',
+      seeds: '1..1000',
+      onNote: (line) => notes.push(line),
+    });
+    expect([valid, done]).toEqual(['unknown', 20]);
+    expect(endedEarly).toBe('ended after 20 runs in a row had the same reason');
+    expect(notes.slice(1)).toEqual([expect.stringMatching(/^seed 1 of .* is unknown: \S/u)]);
+  });
+
   it('saves the example of a bug as the latest run, also if it came before a resume', async () => {
     const { path } = await campaign({
       ...small,

@@ -8,7 +8,8 @@ import { openCampaignJournal, resultsFile, unconfirmedFile } from './campaign-di
 import type { CampaignLimits, CampaignStop } from './campaign-stop.ts';
 import { ConfirmationQueue, needsRepetition } from './confirmation.ts';
 import type { SimulateAllOptions, SimulationJob } from './pool.ts';
-import type { CampaignRequest } from './request.ts';
+import { RepeatedReasons } from './repeated-reasons.ts';
+import { type CampaignRequest, countRunsPerCombination } from './request.ts';
 import { type ResultLine, createResultLine } from './result-line.ts';
 import type { RunId } from './run-order.ts';
 import { type FailureSaver, getWaitMs } from './saver.ts';
@@ -48,17 +49,21 @@ export async function openResultIntake(
   const unconfirmedJournal = await openJournal(unconfirmedFile);
   const confirmations = cleanup.use(openConfirmations(request.limits, timeLimit, stop.signal));
   const announcer = createAnnouncer(request, { confirmations, onNote, countWorkers });
+  const reasons = new RepeatedReasons(groupCombinations(request));
   const record = (job: Job, { digest, saved }: Confirmation, wallMs: number): void => {
     if (cleanup.disposed) return;
     const { firstRun } = digest;
     const line = createResultLine({ ...job, wallMs }, digest);
     resultJournal.append(line);
     unconfirmed.settleRun(line);
-    tally.add(line, bugs.isConclusive(line));
+    const isConclusive = bugs.isConclusive(line);
+    tally.add(line, isConclusive);
     groups.add(line);
     bugs.add(line);
     saver.consider(line, job.plan, { saved, ...(firstRun && { firstRun }) });
     stop.consider(line, bugs.hasOnlyKnownBugs(line));
+    const streak = reasons.add(line, line.outcome === 'unknown' && !isConclusive);
+    if (streak !== undefined) stop.end(`ended after ${streak} runs in a row had the same reason`);
     onAdvance(job.plan);
   };
   const addUnconfirmed = (line: UnconfirmedLine): void => {
@@ -101,6 +106,15 @@ export async function openResultIntake(
     confirmations,
     [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   };
+}
+
+/** Maps each combination that has runs to the first of those with which it shares its seeds. */
+function groupCombinations(request: CampaignRequest): Map<number, number> {
+  const totals = countRunsPerCombination(request);
+  const groups = request.planners.map(
+    ({ combination: { share } }, at) => [at, at - (share?.index ?? 0)] as const,
+  );
+  return new Map(groups.filter(([at]) => totals[at] !== 0));
 }
 
 /** Failures are held back until the campaign stops or has run for a while. A limit needs each one counted at once. */

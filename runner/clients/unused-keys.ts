@@ -172,7 +172,7 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
       return { firstKey, readsAbsentKeys, isUnused: (await learning) ?? isNull };
   }
   throw new Error(
-    'expected unused keys, but every key that dtest read has a value, or could not be read; ' +
+    'expected unused keys, but in each range that dtest tried, a key had a value or could not be read; ' +
       `dtest try shows the responses. If ${system.name} keeps the data of earlier runs, ` +
       'empty it in `setup`. If its client returns anything but null for a missing key, ' +
       'select the value, as in `-> value`, or add an `absent` condition. ' +
