@@ -266,7 +266,6 @@ const drivers: Readonly<Record<Command, Driver>> = {
   },
   campaign: {
     abilities: ofCampaigns,
-    // A campaign finishes the runs that it has started.
     execute(name) {
       const seeds = rows[name].expected === 'failed' ? 2 : 1;
       const workloads = givesUp(name) ? ' --workloads hard' : '';

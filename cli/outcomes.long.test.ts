@@ -20,7 +20,7 @@ afterEach(() => vi.unstubAllEnvs());
 const marker = join(directory, 'under-load');
 const service = [process.execPath, join(import.meta.dirname, 'testing/switchable-service.ts')];
 
-/** Writes a system file whose service shows its mode from the given request on. `code` runs when the file is loaded. */
+/** Writes a system file whose service shows its mode from the given request on. `code` runs when the file is loaded, and may define `client`. */
 function createSystem(mode: string, underLoadAt = 40, code = ''): string {
   const env = { MODE: mode, MARKER: marker, UNDER_LOAD_AT: underLoadAt };
   return `./${write(
@@ -30,7 +30,7 @@ ${code}
 export default defineSystem({
   name: 'store',
   roles: { web: { nodes: 1, command: ${JSON.stringify(service)}, env: ({ port }) => ({ ...${JSON.stringify(env)}, PORT: port }) } },
-  client: http({ read: 'GET /{key} -> value', write: 'PUT /{key}/{value}' }),
+  client: typeof client === 'object' ? client : http({ read: 'GET /{key} -> value', write: 'PUT /{key}/{value}' }),
   logViolations: ['corrupt'],
   logs: ${JSON.stringify(mode === 'missing-log' ? ['absent.log'] : [])},
 });
@@ -358,8 +358,9 @@ const timer = setInterval(() => {
   clearInterval(timer);
   ${action};
 }, 10);`;
+  // The search for unused keys sends fewer requests, so the workload has begun by then.
   const endless = (command: string, code: string): string =>
-    `${command} --system ${createSystem('announcing', 40, code)} ${load} --nemesis none --time 1h`;
+    `${command} --system ${createSystem('announcing', 400, code)} ${load} --nemesis none --time 1h`;
 
   it.each([
     [
@@ -378,6 +379,24 @@ const timer = setInterval(() => {
     const { path, outcome } = JSON.parse(stdout) as OutcomeJson & { path: string };
     expect(outcome.reason).toMatch(reason);
     expect(JSON.parse(read(path, 'results.json'))).toMatchObject({ valid: 'unknown' });
+  });
+
+  it('by a client that loops, after which the run is still checked', async () => {
+    const code = `import { existsSync } from 'node:fs';
+const send = async (url, method) => {
+  const { value } = await (await fetch(url, { method })).json();
+  while (existsSync(${JSON.stringify(marker)}));
+  return value === null ? null : Number(value);
+};
+const client = {
+  read: ({ key }, { url }) => send(url + '/' + key, 'GET'),
+  write: async ({ key, value }, { url }) => void (await send(url + '/' + key + '/' + value, 'PUT')),
+};`;
+    const line = `${endless('run rw', code)} --json`;
+    const { stdout } = await executeAndCheck(line, 'error', executeInSubprocess);
+    const { path, outcome } = JSON.parse(stdout) as OutcomeJson & { path: string };
+    expect(outcome.reason).toMatch(/system\.mjs:5 computed for 10 s/u);
+    expect(existsSync(resolve(directory, path, 'results.json'))).toBe(true);
   });
 
   it('by its handlers of SIGTERM and of the exit', async () => {

@@ -23,7 +23,8 @@ export function exitIfFinal(): void {
   if (finalExitCode !== undefined) exitProcess(finalExitCode);
 }
 
-function exitNow(exitCode: number): never {
+/** Exits without healing, which needs the event loop. */
+export function exitNow(exitCode: number): never {
   fixExitCode(exitCode);
   return exitProcess(exitCode);
 }

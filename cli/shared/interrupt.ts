@@ -10,6 +10,8 @@ export const interruptedCode = 130;
 
 /** CI systems send SIGKILL about 10 s after their first signal. The last reports and the exit take some of that. */
 const terminationDeadlineMs = 7000;
+/** No SIGKILL follows an error, so a busy machine gets the time to check the run. */
+const errorDeadlineMs = 30_000;
 
 /**
  * npm passes on the SIGINT that the terminal has already sent to the whole group. With a shorter time, a busy
@@ -33,7 +35,9 @@ function listTerminationSignals(): readonly NodeJS.Signals[] {
 type SignalHandler = Disposable & { readonly signal: AbortSignal };
 
 /** The outermost `watchTermination`, whose signal the ones inside it share. */
-let watcher: { readonly signal: AbortSignal; terminate(cause: string): void } | undefined;
+let watcher:
+  | { readonly signal: AbortSignal; terminate(cause: NodeJS.Signals | 'an error'): void }
+  | undefined;
 let wasInterrupted = false;
 let fatalError: string | undefined;
 
@@ -70,12 +74,13 @@ export function watchTermination(
   if (watcher !== undefined) return { signal: watcher.signal, [Symbol.dispose]: () => undefined };
   const controller = new AbortController();
   const terminationSignals = listTerminationSignals();
-  let deadline: NodeJS.Timeout | undefined;
+  const deadlines = new DisposableStack();
   const exit = async (): Promise<void> =>
     exitAfterHealing(applyFatalError(await giveUp().catch(() => exitCodes.error)));
   // A repeated signal changes nothing: `timeout` and npx pass on one that the whole group also gets.
-  const terminate = (cause: string): void => {
-    if (cause !== 'SIGHUP') deadline ??= setTimeout(() => void exit(), terminationDeadlineMs);
+  const terminate = (cause: NodeJS.Signals | 'an error'): void => {
+    const deadlineMs = cause === 'an error' ? errorDeadlineMs : terminationDeadlineMs;
+    if (cause !== 'SIGHUP') deadlines.use(setTimeout(() => void exit(), deadlineMs));
     controller.abort(new Termination(cause));
   };
   // A listener of the application may throw, which skips those after it.
@@ -85,7 +90,7 @@ export function watchTermination(
     signal: controller.signal,
     [Symbol.dispose]() {
       watcher = undefined;
-      clearTimeout(deadline);
+      deadlines.dispose();
       for (const name of terminationSignals) process.off(name, terminate);
     },
   };

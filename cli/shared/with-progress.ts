@@ -1,6 +1,7 @@
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { interruptible } from './interrupt.ts';
 import { createStatusLine } from './progress-line.ts';
+import { watchForLoops } from './guard-process.ts';
 
 export interface ProgressDisplay<Step> {
   readonly quiet: boolean;
@@ -20,6 +21,7 @@ export async function withProgress<Step, Result>(
 ): Promise<Result> {
   using line = await createStatusLine(quiet, waiting);
   using interrupt = interruptible(() => line.note(ending));
+  using _loops = await watchForLoops();
   const progress: ProgressOptions<Step> = {
     signal: interrupt.signal,
     onProgress: (step) => line.show(describe(step)),

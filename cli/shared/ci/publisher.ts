@@ -56,8 +56,8 @@ const unfinished: Outcome = {
 export class Publisher {
   readonly #invocation: Invocation;
   #files: ReportFiles | undefined;
-  /** The outcome whose headline has been printed. */
-  #announced: TestOutcome | undefined;
+  /** The outcome whose headline has been printed, and the exit code that this headline stood for. */
+  #announced: { readonly tested: TestOutcome; readonly exitCode: number } | undefined;
   #exitCode: Promise<number> | undefined;
 
   constructor(invocation: Invocation) {
@@ -79,15 +79,16 @@ export class Publisher {
 
   /** Prints the headline of a verdict that is saved, while its reports are still being rendered. */
   announce(tested: TestOutcome): void {
-    this.#announced = tested;
-    this.#invocation.say(formatHeadline(this.#amend(tested, []), wantsColor()));
+    const outcome = this.#amend(tested, []);
+    this.#announced = { tested, exitCode: outcome.exitCode };
+    this.#invocation.say(formatHeadline(outcome, wantsColor()));
   }
 
   /** Runs a test and publishes its outcome. An error is rethrown afterwards, for `main` to print. */
   async publish(test: () => Promise<TestOutcome | null>): Promise<void> {
     const createCutShort = (cause = findTermination(termination.signal)): TestOutcome => {
       const reason = `${cause?.message} before there was a verdict`;
-      return this.#announced ?? this.#createBare({ exitCode: exitCodes.unknown, reason });
+      return this.#announced?.tested ?? this.#createBare({ exitCode: exitCodes.unknown, reason });
     };
     using termination = watchTermination(() => this.#end(createCutShort()));
     try {
