@@ -2,7 +2,8 @@ import { readFileSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Plan } from '../../core/run/run.ts';
 import { type Digest, createCrashDigest } from './digest.ts';
 import { type SimulationJob, createSimulatorPool } from './pool.ts';
 import { smallPlan } from './testing/small-plan.ts';
@@ -86,6 +87,27 @@ describe('the simulator pool', () => {
       problems: ['the campaign ended before this run was saved'],
     });
     expect(await pool.confirm!(smallPlan(1), createCrashDigest('Error'), target)).toBeUndefined();
+  });
+
+  it('suspects a hang if it gives up a run that has taken far longer than the others', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const interruption = new AbortController();
+    await using pool = createSimulatorPool(1, interruption.signal);
+    const suspected: (string | undefined)[] = [];
+    const runFor = async (plan: Plan, wallMs: number): Promise<void> => {
+      const running = pool.simulateAll([{ plan }], {
+        onResult: () => undefined,
+        onUnconfirmed: (_, { reason }) => suspected.push(reason),
+      });
+      await setImmediate();
+      vi.advanceTimersByTime(wallMs);
+      return running;
+    };
+    await runFor(smallPlan(1), 1000);
+    interruption.abort();
+    await runFor({ ...smallPlan(2), timeMs: 1e9, ops: 0 }, 60_000);
+    expect(suspected).toEqual([expect.stringContaining('had not ended after 60 s')]);
   });
 
   it('rejects with the error that the listener threw', async () => {

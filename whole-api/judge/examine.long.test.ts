@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -42,6 +43,24 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     expect(declaration).toMatch(/^ignore: \['GET \/tickets\S* urgent'\]$/);
     const system = defineTickets(['flag'], { ignore: ['urgent'] });
     expect((await simulate(system, 'kill:all', saved.plan.seed)).valid).toBe('valid');
+  });
+
+  it('reports a difference to its campaign before it has confirmed it', async () => {
+    const systems = join(store, 'flag.system.mts');
+    const source = JSON.stringify(join(directory, 'tickets.system.ts'));
+    writeFileSync(
+      systems,
+      `import { defineTickets } from ${source};\nexport default defineTickets(['flag']);`,
+    );
+    const notes: string[] = [];
+    const options = { nemesis: 'kill:all', time: '16s', seeds: '1..8', workers: 1, save: 0 };
+    const onNote = (line: string): void => void notes.push(line);
+    const summary = await campaign({ ...options, systems, store, failFast: true, onNote });
+    expect([summary.valid, summary.unconfirmed]).toEqual(['invalid', undefined]);
+    expect(notes.filter((line) => line.includes('fail'))).toEqual([
+      expect.stringMatching(/has an unconfirmed failure: the answer of GET \S+ differed/u),
+      expect.stringContaining('urgent was true, and became false'),
+    ]);
   });
 
   it('finds state that no read shows, with a twin', async () => {
