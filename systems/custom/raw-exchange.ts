@@ -8,14 +8,27 @@ const maxErrorLength = 1000;
 /** Bounds the time spent on a large body, of which only the start is kept anyway. */
 const maxMaskedLength = 4000;
 const maxLongResponseLength = 50_000;
-/** The history keeps only a part of a response, but `dtest try` looks for a value in all of it. */
-const longResponses = new WeakMap<RawExchange, () => string>();
+/** Enough for all exchanges of `dtest try`. A run has millions, and must not keep them. */
+const maxLongResponsesLength = 10_000_000;
+/** The history keeps only a part of a response, but `dtest try` looks for a value in all of it. The oldest is first. */
+const longResponses = new Map<RawExchange, string>();
+let longResponsesLength = 0;
 
 /**
  * Redacts secrets in a string and truncates it, in that order, because half of a secret would no
  * longer be recognized. Of a client's output, it keeps the lines that may state the result.
  */
 export function excerpt(text: string, maxLength = maxExchangeLength): string {
+  const shortened = maskAndShorten(text, maxLength);
+  return text.length > maxLength ? detach(shortened) : shortened;
+}
+
+/** A part of a string keeps all of it in memory, unless it is copied. */
+function detach(part: string): string {
+  return JSON.parse(JSON.stringify(part)) as string;
+}
+
+function maskAndShorten(text: string, maxLength: number): string {
   const masked = maskExternalText(text.slice(0, maxMaskedLength)).trim();
   if (masked.length <= maxLength && text.length <= maxMaskedLength) return masked;
   const isOutput = masked.includes('\n') && !/[{[]\s*\n|<\/\w+>/.test(masked);
@@ -37,14 +50,29 @@ export function attachExchange(
     ...(answeredBy === undefined ? {} : { answeredBy: excerpt(answeredBy) }),
   };
   if (response !== undefined && response.length > maxExchangeLength)
-    longResponses.set(raw, () => maskExternalText(response.slice(0, maxLongResponseLength)).trim());
+    keepLongResponse(raw, response);
   if (outcome.phase === 'ok') return { ...outcome, raw };
   return { ...outcome, error: excerpt(outcome.error, maxErrorLength), raw };
 }
 
-/** Returns up to 50,000 characters of the response of an outcome, with its secrets masked. */
+function keepLongResponse(raw: RawExchange, response: string): void {
+  const isCut = response.length > maxLongResponseLength;
+  const kept = isCut ? detach(response.slice(0, maxLongResponseLength)) : response;
+  longResponses.set(raw, kept);
+  longResponsesLength += kept.length;
+  if (longResponsesLength <= maxLongResponsesLength) return;
+  // Finding a map's first entry is slow after many deletions, so half of them go at once.
+  for (const [oldest, { length }] of longResponses) {
+    if (longResponsesLength <= maxLongResponsesLength / 2) break;
+    longResponses.delete(oldest);
+    longResponsesLength -= length;
+  }
+}
+
+/** Returns up to 50,000 characters of the response of a recent outcome, with its secrets masked. */
 export function getLongResponse({ raw }: Outcome): string | undefined {
-  return raw && (longResponses.get(raw)?.() ?? raw.response);
+  const long = raw && longResponses.get(raw);
+  return long === undefined ? raw?.response : maskExternalText(long).trim();
 }
 
 /** Collects what user code records during one operation. */
