@@ -2,8 +2,7 @@ import { expect, test } from 'vitest';
 import { type Script, createStore, runScript } from './testing/scripted-cluster.ts';
 
 const options = { workload: 'rw', nemesis: 'none', time: '8h', fullRun: true };
-const note =
-  /the workload ended early, at [\d.]+ s, because a longer history would not fit in memory/;
+const note = /the workload ended early, at [\d.]+ s, because a longer run would not fit in memory/;
 
 /** The heap is full at the third look. */
 function fillHeap(): Pick<Script, 'isHeapFull'> {

@@ -22,7 +22,7 @@ export function watchMemory(
       if (++events % eventsPerLook !== 0 || this.note !== undefined) return;
       if (test.isHeapFull?.(recorder.history().estimatePagedBytes()) !== true) return;
       const seconds = (recorder.nowNs() / 1e9).toFixed(1);
-      this.note = `the workload ended early, at ${seconds} s, because a longer history would not fit in memory (NODE_OPTIONS=--max-old-space-size=MB raises the limit)`;
+      this.note = `the workload ended early, at ${seconds} s, because a longer run would not fit in memory (NODE_OPTIONS=--max-old-space-size=MB raises the limit)`;
       listener.onNote?.(this.note);
       endWorkload();
     },

@@ -6,6 +6,7 @@ import { getBundledParts } from '../../plan/registry/parts.ts';
 import { createPlan } from '../../plan/plan.ts';
 import { planRepetition } from './repetition.ts';
 import { standardProcedure } from '../../runner/procedure.ts';
+import { createGeneratedPlan } from '../../runner/schedule/explicit-plan.ts';
 
 const parts = getBundledParts('register', 'raft');
 const plan = createPlan(parts, 'local', { ...defaultRunOptions, time: '40s', seed: 1 });
@@ -20,6 +21,12 @@ function record(own: Plan, recorded: readonly object[], mainEndMs: number): Reco
   const history = { events: () => recorded } as RecordedRun['history'];
   return { plan: own, history, statusSamples: [], mainEndNs: mainEndMs * 1e6 };
 }
+
+it('a replay that generates its operations sends as many as the run, with time to spare', () => {
+  const { plan: generated } = createGeneratedPlan(record(plan, events, 40_000));
+  expect(generated).toMatchObject({ ops: 2, seed: plan.seed, timeMs: 80_000, faults: [] });
+  expect(generated.operations).toBeUndefined();
+});
 
 it.each([3000, 40_000])(
   'the replay of a main phase of %i ms ends with its last operation',

@@ -90,7 +90,7 @@ export async function evaluateRun(
   const warnings = [
     ...findings.flatMap(toWarning),
     ...logWarnings,
-    ...listWarnings(plan, execution),
+    ...listWarnings(plan, execution, verdict),
   ];
   return {
     valid: verdict.valid,
@@ -138,9 +138,12 @@ function listNodesToAsk(plan: Plan, { clientNodes }: Execution): readonly NodeId
 function listWarnings(
   plan: Plan,
   { history, statusSamples, logEnds = [], outOfMemory }: Execution,
+  { valid }: Verdict,
 ): RunWarning[] {
+  // Any other verdict has it in its reason.
+  const earlyEnd = valid === 'invalid' ? outOfMemory : undefined;
   return [
-    ...(outOfMemory === undefined ? [] : [{ summary: outOfMemory, log: [] }]),
+    ...(earlyEnd === undefined ? [] : [{ summary: earlyEnd, log: [] }]),
     ...warnOfIgnoredFields(statusSamples),
     ...listDelayWarnings({ plan, history }),
     ...logEnds.map((summary) => ({ summary, log: [] })),

@@ -181,6 +181,7 @@ export const beyondGate: readonly string[] = [
     'cli/run/custom-protocol',
     'cli/run/custom-system',
     'cli/run/go',
+    'cli/run/memory',
     'cli/run/run',
     'cli/run/sim',
     'cli/saved-data',

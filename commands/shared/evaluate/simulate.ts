@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { findExitAtStart } from '../../../core/cluster/incarnation.ts';
 import type { Thrown } from '../../../core/cluster/cluster.ts';
 import type { Plan, Results } from '../../../core/run/run.ts';
@@ -17,6 +18,7 @@ import type { NodeLog } from '../../../checkers/log-patterns.ts';
 import type { CoveredBlocks } from '../../../core/simulation/code-coverage.ts';
 import { collectGoals } from '../../../runner/logs/assertions.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
+import { createPageFile } from '../../../results/page-file.ts';
 
 /** The result of a simulated run. Nothing is written to disk. */
 export interface SimulationResult {
@@ -56,10 +58,11 @@ export async function simulate(
     { plan, parts: found, world, keep: false },
     { runId: 'simulated', workDir: '' },
   );
-  // Events are only traced; the runner keeps the history in memory.
+  // Events are only traced; the runner keeps the history.
   let originNs: number | undefined;
   const sink: EventSink = {
     ...noSink,
+    paging: { store: createPageFile(tmpdir()) },
     append(event) {
       originNs ??= time.nowNs() - event.timeNs;
       options.trace?.note('the history', 'gets', JSON.stringify(event));

@@ -65,15 +65,16 @@ export async function checkForLostRequests(context: RunContext): Promise<Verdict
   return losses.length < minLosses ? null : describeLosses(losses, rounds, slowestMs);
 }
 
-/** A history without errors has no lost requests, so there is nothing to send. */
+/** Lists as many operations as all rounds send. A history without errors has no lost requests, and gets none. */
 function listOpsIfAnyFailed(history: History): readonly Op[] {
   const ops: Op[] = [];
   let hasErrors = false;
   for (const event of history.events()) {
     if (isFaultEvent(event)) continue;
     const { op, key, value, phase } = event;
-    if (phase === 'invoke') ops.push({ op, ...(key === undefined ? {} : { key }), value });
-    else hasErrors ||= isError(event);
+    if (phase !== 'invoke') hasErrors ||= isError(event);
+    else if (ops.length < maxRounds * maxClients)
+      ops.push({ op, ...(key === undefined ? {} : { key }), value });
   }
   return hasErrors ? ops : [];
 }

@@ -1,9 +1,9 @@
 // Registers in dtest's own process, so that ten million operations take minutes. The node only listens.
 import { setImmediate } from 'node:timers/promises';
-import { defineSystem } from '../../../index.ts';
+import { defineSystem } from 'dtest';
 
 /** The first read after this many operations that can be stale is. */
-let staleAfter = Number(process.env.STALE_AFTER);
+let staleAfter = Number(process.env.STALE_AFTER ?? Infinity);
 /** A value that was overwritten this often is stale, whichever writes are still in flight. */
 const minLaterWrites = 20;
 
