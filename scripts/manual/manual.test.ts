@@ -34,6 +34,7 @@ const maxWords: Readonly<Record<string, number>> = {
   'how-a-test-works.md': 1800,
   'install.md': 1200,
   'libraries.md': 1900,
+  'long-runs.md': 500,
   'nodes.md': 2000,
   'simulator.md': 1200,
   'test-a-service.md': 1800,
