@@ -15,10 +15,16 @@ import {
   listOperationEntries,
 } from './coverage.ts';
 import { type Finding, declareIntended, describeDifference, nameRule } from './finding.ts';
+import { findGap, listAcceptedOperations } from './gaps.ts';
 import { examineCrash } from './torn-request.ts';
 import { examineTwin, hasLaterRequest } from './twin.ts';
 import type { JudgeContext, Judgment } from '../../runner/procedure.ts';
-import { type ApiExecution, type Transcript, hasTranscript } from '../observations/transcript.ts';
+import {
+  type ApiExecution,
+  type Scope,
+  type Transcript,
+  hasTranscript,
+} from '../observations/transcript.ts';
 import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 
 interface ApiExamination {
@@ -39,7 +45,7 @@ export async function judge(execution: Execution, context: JudgeContext): Promis
 }
 
 async function examineExecution(
-  { transcript, description, cutShort, facts: { checksum } }: ApiExecution,
+  { transcript, scope, cutShort, facts: { checksum } }: ApiExecution,
   context: JudgeContext,
 ): Promise<ApiExamination> {
   const { plan, signal } = context;
@@ -47,12 +53,11 @@ async function examineExecution(
   const known = latestFailures.get(key);
   if (known !== undefined) return known;
   const controls = new Controls(context, transcript);
-  const isGenerated = description !== undefined;
   const { verdict, record } =
     cutShort === null
-      ? await examine(transcript, controls, isGenerated)
+      ? await examine(transcript, controls, scope)
       : { verdict: summarizeUnfinished(transcript, cutShort), record: [] };
-  const operations = description === undefined ? [] : listOperationEntries(description, transcript);
+  const operations = scope === undefined ? [] : listOperationEntries(scope, transcript);
   const examination = { verdict, record: [...operations, ...record] };
   if (verdict.valid === 'invalid' && checksum !== undefined && signal?.aborted !== true) {
     if (latestFailures.size >= maxKeptFailures) latestFailures.clear();
@@ -64,13 +69,16 @@ async function examineExecution(
 async function examine(
   transcript: Transcript,
   controls: Controls,
-  isGenerated: boolean,
+  scope: Scope | undefined,
 ): Promise<ApiExamination> {
-  const { steps, problem } = transcript;
+  const { steps, problem, outage } = transcript;
+  const isGenerated = scope !== undefined;
   const [first] = transcript.differences;
   if (first !== undefined) controls.suspect(describeDifference(first.read.operation, first.field));
   const { findings, unexplained } = await examineReads(transcript, controls);
   if (findings.length > 0) return { verdict: createViolation(findings, controls), record: [] };
+  if (outage !== undefined)
+    return { verdict: { checker, valid: 'unknown', summary: outage }, record: [] };
 
   const crash = steps.find((step) => step.kind === 'crash');
   const ofCrash = crash && (await examineCrash(transcript, crash, controls));
@@ -99,7 +107,7 @@ async function examine(
     const summary = `${subject} could not be compared${why}`;
     return { verdict: { checker, valid: 'unknown', summary }, record };
   }
-  return { verdict: summarizePass(transcript, isGenerated), record };
+  return { verdict: summarizePass(transcript, scope), record };
 }
 
 /** A run that has ended early gets no control runs, which would delay its end by minutes. */
@@ -124,7 +132,8 @@ function createDoubt(
   };
 }
 
-function summarizePass(transcript: Transcript, isGenerated: boolean): Verdict {
+function summarizePass(transcript: Transcript, scope: Scope | undefined): Verdict {
+  const isGenerated = scope !== undefined;
   const { sent, accepted } = countWrites(transcript);
   const { compared, problem } = transcript;
   const details = { writes: sent, acceptedWrites: accepted, comparedReads: compared.size };
@@ -134,6 +143,9 @@ function summarizePass(transcript: Transcript, isGenerated: boolean): Verdict {
     summary: problem ?? summary,
     details: { ...details, reservations: [summary] },
   });
+  const gap = scope && findGap(scope, transcript);
+  if (gap?.isByChance === false && problem === undefined)
+    return { checker, valid: 'unknown', summary: gap.summary, details };
   if (accepted === 0)
     return lack(`none of ${plural(sent, 'write')} was accepted; dtest try shows why`);
   if (!isGenerated && !hasReachedEnd(transcript))
@@ -142,7 +154,13 @@ function summarizePass(transcript: Transcript, isGenerated: boolean): Verdict {
     return lack('no read was compared across a fault or on a replica');
   if (isGenerated && !hasSeenWrite(transcript))
     return lack('no accepted write changed a compared read; list reads by POST in `api.reads`');
-  const summary = `${plural(compared.size, 'read')} kept their answers; ${count(accepted)} of ${plural(sent, 'write')} were accepted`;
+  if (gap !== undefined) return lack(gap.summary);
+  const operations = scope?.operations.filter(({ isRead }) => !isRead);
+  const share =
+    operations === undefined
+      ? `${count(accepted)} of ${plural(sent, 'write')} were accepted`
+      : `${count(listAcceptedOperations(transcript).size)} of ${plural(operations.length, 'write operation')} were accepted, in ${plural(accepted, 'request')}`;
+  const summary = `${plural(compared.size, 'read')} kept their answers; ${share}`;
   return { checker, valid: 'valid', summary, details };
 }
 

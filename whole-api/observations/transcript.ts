@@ -59,13 +59,21 @@ export interface Transcript {
   readonly comparisons: ReadonlyMap<'fault' | 'replica', number>;
   /** Why the steps ended early, if they did. */
   readonly problem?: string | undefined;
+  /** Present if the writer has answered only with errors of its own since the fault of the last step. */
+  readonly outage?: string | undefined;
+}
+
+/** The operations from which a run has generated its steps. */
+export interface Scope extends ApiDescription {
+  /** The names of the writes of the groups on which the run has concentrated. */
+  readonly focus: readonly string[];
 }
 
 /** An execution that has come as far as its steps. */
 export interface ApiExecution extends Execution {
   readonly transcript: Transcript;
   /** Undefined if the plan listed its steps. */
-  readonly description: ApiDescription | undefined;
+  readonly scope: Scope | undefined;
 }
 
 export function hasTranscript(execution: Execution): execution is ApiExecution {

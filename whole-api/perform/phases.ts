@@ -1,13 +1,12 @@
 // The phases of the workload `api`. Its steps heal each fault and read everything back, so they replace both
 // the main phase and the recovery check.
-import type { ApiDescription } from '../../core/api/description.ts';
 import { collectExecution } from '../../runner/execution.ts';
 import { finishPhase, inapplicable, unfinished } from '../../runner/phases/outcomes.ts';
 import { type Recording, finishRecording } from '../../runner/phases/recording.ts';
 import { Rounds } from './rounds.ts';
 import { Sequence } from './sequence.ts';
 import { ClusterFailure } from './step-faults.ts';
-import type { ApiExecution } from '../observations/transcript.ts';
+import type { ApiExecution, Scope } from '../observations/transcript.ts';
 
 export async function perform(run: Recording): Promise<ApiExecution> {
   const { test, cluster, recorder, observer, meter, earlyStop } = run;
@@ -22,12 +21,14 @@ export async function perform(run: Recording): Promise<ApiExecution> {
   await observer.look();
   using sequence = new Sequence(run, driver);
   const { script } = test.plan;
-  let description: ApiDescription | undefined;
+  let scope: Scope | undefined;
   let problem: string | undefined;
   try {
     if (script === undefined) {
-      description = await driver.describe(sequence.requester.connect(sequence.getWriter()));
-      await new Rounds(run, sequence, description.operations).perform();
+      const description = await driver.describe(sequence.requester.connect(sequence.getWriter()));
+      const rounds = new Rounds(run, sequence, description.operations);
+      scope = { ...description, focus: rounds.listFocus() };
+      await rounds.perform();
     }
     if (script !== undefined) await sequence.waitUntilServing();
     for (const step of script?.steps ?? []) {
@@ -49,6 +50,6 @@ export async function perform(run: Recording): Promise<ApiExecution> {
   return {
     ...collectExecution(run, { main, aftermath, catchUp: inapplicable, measurements, finalChecks }),
     transcript: sequence.getTranscript(problem),
-    description,
+    scope,
   };
 }

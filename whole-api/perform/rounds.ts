@@ -20,6 +20,8 @@ const longPauseShares = { alone: 0.5, cluster: 0.02 };
 /** A crash that waits for a long request falls back to any request after this many writes. */
 const maxArmedWrites = 100;
 const roundsBeforeCrash = 3;
+/** A missed write may need the object of another one, which comes after it. */
+const turnsForMissed = 3;
 /** The share of crashes that wait for a long request. */
 const longShare = 0.9;
 /** The faults that restart a process without needing anything else. */
@@ -51,6 +53,10 @@ export class Rounds {
     });
   }
 
+  listFocus(): string[] {
+    return this.#source.listFocus();
+  }
+
   async perform(): Promise<void> {
     const { faults } = this.#run.test.plan;
     const [restart] = restarts.flatMap((name) => faults.filter(({ kind }) => kind === name));
@@ -63,16 +69,18 @@ export class Rounds {
       reads: this.#number(this.#source.listFirstReads()),
       fault,
     });
-    for (const each of faults.length > 0 ? faults : [undefined]) {
+    const rounds = faults.length > 0 ? faults : [undefined];
+    for (const [at, each] of rounds.entries()) {
       if (this.#run.earlyStop.signal.aborted) return;
       if (each !== undefined && isCrash(each)) await this.#crash(each);
-      else await this.#compare(each);
+      else await this.#compare(each, at === rounds.length - 1);
     }
   }
 
-  async #compare(fault: ScriptedFault | undefined): Promise<void> {
+  async #compare(fault: ScriptedFault | undefined, isLast: boolean): Promise<void> {
     const { hasVirtualTime } = worldTraits[this.#run.test.plan.world];
     await this.#writeSome(this.#write);
+    if (isLast) await this.#writeMissed(this.#write);
     if (fault?.kind === 'power') await this.#writeUntilUnsynced();
     const share = longPauseShares[this.#run.cluster.nodes.length === 1 ? 'alone' : 'cluster'];
     const virtualMs = this.#rng.float() < share ? longPauseMs : quietMs.virtual;
@@ -132,6 +140,7 @@ export class Rounds {
       return sent;
     };
     for (let round = 0; round < roundsBeforeCrash; round++) await this.#writeSome(send);
+    await this.#writeMissed(send);
     return counts.filter(([, calls]) => calls > 0).sort(([, one], [, other]) => one - other);
   }
 
@@ -155,17 +164,32 @@ export class Rounds {
   }
 
   async #writeSome(send: Send, isDone = () => false): Promise<void> {
-    const { test, earlyStop, recorder } = this.#run;
+    const { recorder } = this.#run;
     // A slow service would otherwise take many times `--time`, and as long again for each control run.
     const endNs = recorder.nowNs() + roundMs * 1e6;
-    const limit = test.plan.ops === 0 ? Infinity : test.plan.ops;
     const scale = Math.max(1, this.#source.countFocused() / 8);
     let left = Math.ceil(this.#rng.pick(roundLengths) * scale);
     for (let tries = 20 + 4 * left; left > 0 && tries > 0; tries--) {
-      if (earlyStop.signal.aborted || this.#writes >= limit || isDone()) return;
+      if (!this.#mayWrite() || isDone()) return;
       if (await this.#source.write(send)) left--;
       if (recorder.nowNs() > endNs) return;
     }
+  }
+
+  /** A run that misses most of its writes is no pass, so that must not happen only because it never drew them. */
+  async #writeMissed(send: Send): Promise<void> {
+    for (let turn = 0; turn < turnsForMissed; turn++) {
+      for (const operation of this.#source.listMissed()) {
+        const hasEnough = 2 * this.#source.listMissed().length <= this.listFocus().length;
+        if (hasEnough || !this.#mayWrite()) return;
+        await this.#source.write(send, operation);
+      }
+    }
+  }
+
+  #mayWrite(): boolean {
+    const { test, earlyStop } = this.#run;
+    return !earlyStop.signal.aborted && (test.plan.ops === 0 || this.#writes < test.plan.ops);
   }
 
   readonly #write: Send = async (request) => {

@@ -59,6 +59,7 @@ export class Sequence implements Disposable {
   #survey: Survey;
   #probes: readonly ScriptedRequest[];
   #nextFaultId = 0;
+  #outage: string | undefined;
 
   constructor(run: RunContext, driver: ApiDriver) {
     const { system, plan } = run.test;
@@ -97,11 +98,13 @@ export class Sequence implements Disposable {
       compared: this.#compared,
       comparisons: this.#comparisons,
       problem,
+      outage: this.#outage,
     };
   }
 
   /** Rejects with `ClusterFailure` if no further step is possible. */
   async perform(step: Step): Promise<void> {
+    if (this.#outage !== undefined) throw new ClusterFailure(this.#outage);
     const { recorder } = this.#run;
     const startNs = recorder.nowNs();
     if (step.kind !== 'crash') this.#steps.push(step);
@@ -151,31 +154,37 @@ export class Sequence implements Disposable {
 
   /** Waits until the writer answers the probes. A node may listen long before that. */
   async waitUntilServing(): Promise<void> {
-    const { plan, system } = this.#run.test;
-    const timeoutMs = getRestartTimeoutMs(plan.world, system.traits);
-    const [silent] = await this.#waitForAnswers(this.#probes, timeoutMs);
-    if (silent === undefined || this.#isOver()) return;
-    throw new ClusterFailure(
-      `${this.getWriter().id} did not serve ${silent.operation} within ${timeoutMs / 1000} s`,
-    );
+    const outage = await this.#findOutage();
+    if (outage !== undefined) throw new ClusterFailure(outage);
   }
 
-  /** Resolves with the reads that have only failed on the server's side until the deadline. */
+  /** Waits for the probes, and describes one that still gets a 5xx status. Rejects if one gets no answer at all. */
+  async #findOutage(): Promise<string | undefined> {
+    const { plan, system } = this.#run.test;
+    const timeoutMs = getRestartTimeoutMs(plan.world, system.traits);
+    const failing = await this.#waitForAnswers(this.#probes, timeoutMs);
+    const [first] = failing.keys();
+    if (first === undefined || this.#isOver()) return undefined;
+    const outage = `${this.getWriter().id} did not serve ${first.operation} within ${timeoutMs / 1000} s`;
+    if (failing.values().some((status) => status === 0)) throw new ClusterFailure(outage);
+    return outage;
+  }
+
+  /** Resolves with the reads that have only failed on the server's side until the deadline, and their last statuses. */
   async #waitForAnswers(
     reads: readonly ScriptedRequest[],
     timeoutMs: number,
-  ): Promise<readonly ScriptedRequest[]> {
+  ): Promise<ReadonlyMap<ScriptedRequest, number>> {
     const { recorder } = this.#run;
     const endNs = recorder.nowNs() + timeoutMs * 1e6;
-    let open = reads;
+    const open = new Map(reads.map((read) => [read, 0]));
     for (let delayMs = repeatAfterMs; ; delayMs = Math.min(2 * delayMs, 2000)) {
-      const failed: ScriptedRequest[] = [];
-      for (const read of open) {
+      for (const read of open.keys()) {
         const { status } = await this.#read(this.getWriter(), read);
-        if (status === 0 || status >= 500) failed.push(read);
+        if (status === 0 || status >= 500) open.set(read, status);
+        else open.delete(read);
       }
-      open = failed;
-      if (open.length === 0 || this.#isOver() || recorder.nowNs() > endNs) return open;
+      if (open.size === 0 || this.#isOver() || recorder.nowNs() > endNs) return open;
       await this.#pause(delayMs);
     }
   }
@@ -203,7 +212,7 @@ export class Sequence implements Disposable {
   /** Whatever differs here describes a process, since there is no data. It need not settle, apart from a status. */
   async #takeSurvey({ id, reads, fault }: SurveyStep): Promise<void> {
     const failing = await this.#waitForAnswers(reads, defaultSettleMs);
-    const served = reads.filter((read) => !failing.includes(read));
+    const served = reads.filter((read) => !failing.has(read));
     const { readings, masks } = await this.#readRepeatedly(served);
     const stride = Math.ceil(served.length / maxProbes);
     if (reads.length > 0) this.#probes = served.filter((_, at) => at % stride === 0);
@@ -213,6 +222,7 @@ export class Sequence implements Disposable {
     for (const node of this.listReplicas()) ofReplicas.push(...(await survey(node)));
     const writer = this.getWriter();
     if (fault !== undefined) await this.#inject(id, fault, this.#run.test.plan.faults.length);
+    if (this.#outage !== undefined) throw new ClusterFailure(this.#outage);
     const ofRestart = fault === undefined ? [] : await survey(writer);
     if (reads.length > 0)
       this.#survey = { restart: toState(ofRestart), replica: toState(ofReplicas) };
@@ -248,6 +258,7 @@ export class Sequence implements Disposable {
       // The replicas would show the same difference again.
       kept = readings.filter(({ read }) => !found.some((each) => each.read === read));
     }
+    if (this.#outage !== undefined) return;
     const writer = this.getWriter();
     for (const node of this.listReplicas()) {
       const own = { ...masks, processes: [restart, replica] };
@@ -276,7 +287,8 @@ export class Sequence implements Disposable {
     const summary = this.#isOver() ? undefined : await injectFault(this.#run, fault, faultId);
     this.requester.disconnect();
     if (summary !== undefined) this.#faults.set(stepId, summary);
-    await this.waitUntilServing();
+    // An error is an answer too, so the step still compares it with the earlier one.
+    this.#outage = await this.#findOutage();
     return summary !== undefined;
   }
 

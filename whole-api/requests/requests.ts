@@ -26,6 +26,7 @@ export class RequestSource {
   readonly #known = new KnownValues();
   readonly #arguments: ArgumentSource;
   readonly #operations: readonly ApiOperation[];
+  readonly #focus: readonly ApiOperation[];
   readonly #weights: Map<ApiOperation, number>;
   readonly #counts = new Map<ApiOperation, Record<'tried' | 'accepted' | 'idle', number>>();
   /** The recent share of accepted writes whose answer says that they found nothing to change. */
@@ -40,7 +41,21 @@ export class RequestSource {
     this.#rng = rng;
     this.#operations = operations;
     this.#arguments = new ArgumentSource(rng, this.#known);
-    this.#weights = weighWrites(operations, rng, { favors: isEven ? [1] : [0.05, 1, 1, 3], turn });
+    const writes = operations.filter(({ isRead }) => !isRead);
+    this.#focus = selectFocus(writes, rng, turn);
+    this.#weights = weighWrites(writes, this.#focus, rng, isEven ? [1] : [0.05, 1, 1, 3]);
+  }
+
+  /** Lists the names of the writes of the run's groups. */
+  listFocus(): string[] {
+    return this.#focus.map(({ name }) => name);
+  }
+
+  /** Lists the writes of the run's groups that were never accepted, with the deletions last. */
+  listMissed(): ApiOperation[] {
+    return this.#focus
+      .filter((each) => (this.#counts.get(each)?.accepted ?? 0) === 0)
+      .sort((one, other) => Number(isDeletion(one)) - Number(isDeletion(other)));
   }
 
   /** How many operations the run concentrates on. */
@@ -49,9 +64,9 @@ export class RequestSource {
   }
 
   /** Sends a write, and sometimes variations of it. Resolves with whether it was accepted. */
-  async write(send: Send): Promise<boolean> {
-    const first = this.#drawWrite();
-    if (first === undefined) return false;
+  async write(send: Send, wanted?: ApiOperation): Promise<boolean> {
+    const first = wanted === undefined ? this.#drawWrite() : this.#arguments.draw(wanted, 0.2);
+    if (first === undefined || !this.#weights.has(first.operation)) return false;
     const { operation } = first;
     let draft = first;
     // Refusals teach nothing until one request has been accepted, and a plain one has the best chance.
@@ -181,23 +196,27 @@ function selectEvenly(requests: readonly ApiRequest[], count: number): ApiReques
     .map(({ request }) => request);
 }
 
-/**
- * Each run has one or two groups of a large API, and favors some of their operations (swarm testing, Groce
- * et al. 2012). Otherwise a deletion or a compaction would always hide what the others have done.
- */
-function weighWrites(
-  operations: readonly ApiOperation[],
-  rng: Rng,
-  { favors, turn }: { readonly favors: readonly number[]; readonly turn: number },
-): Map<ApiOperation, number> {
-  const writes = operations.filter(({ isRead }) => !isRead);
+/** Returns the writes of one or two groups of a large API, or all writes of a small one. */
+function selectFocus(writes: readonly ApiOperation[], rng: Rng, turn: number): ApiOperation[] {
   const specific = writes.filter(({ isGeneric }) => isGeneric !== true);
   const isLarge = specific.length > maxWritesInFocus;
   const groups = isLarge
     ? [selectInTurn(specific, turn), ...(rng.float() < 0.3 ? [rng.pick(specific)] : [])]
     : specific;
   const inGroups = specific.filter(({ group }) => groups.some((each) => each.group === group));
-  const focused = rng.shuffle(inGroups).slice(0, 2 * maxWritesInFocus);
+  return rng.shuffle(inGroups).slice(0, 2 * maxWritesInFocus);
+}
+
+/**
+ * Each run favors some operations of its groups (swarm testing, Groce et al. 2012). Otherwise a deletion or a
+ * compaction would always hide what the others have done.
+ */
+function weighWrites(
+  writes: readonly ApiOperation[],
+  focused: readonly ApiOperation[],
+  rng: Rng,
+  favors: readonly number[],
+): Map<ApiOperation, number> {
   const others = writes.length - focused.length;
   return new Map(
     writes.map((operation) => {

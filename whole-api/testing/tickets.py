@@ -6,6 +6,7 @@ address, directory, bug, *dialed = sys.argv[1:]
 path = os.path.join(directory, "state")
 state = json.load(open(path)) if os.path.exists(path) else {"tickets": {}, "issued": 0}
 tickets, started = state["tickets"], time.time()
+is_broken = bug == "broken" and len(tickets) > 0
 if bug == "counter":
     state["issued"] = len(tickets)
 if bug == "flag":
@@ -66,7 +67,7 @@ class Handler(BaseHTTPRequestHandler):
         text = self.rfile.read(int(self.headers.get("content-length", 0)))
         result = handle(self.command, self.path.split("/")[1:], json.loads(text or "{}"))
         data = json.dumps(result).encode()
-        self.send_response_only(404 if result is None else 200)
+        self.send_response_only(503 if is_broken else 404 if result is None else 200)
         self.send_header("content-length", str(len(data)))
         self.end_headers()
         self.wfile.write(data)
