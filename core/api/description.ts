@@ -31,8 +31,11 @@ export interface Leaf {
 export interface Field {
   readonly name: string;
   readonly shape: Shape;
-  /** A `usual` field comes from an example, which does not say whether it is required. */
-  readonly presence: 'required' | 'usual' | 'optional';
+  /**
+   * A `usual` field comes from an example, which does not say whether it is required. An optional field that
+   * would need an invented address is `never` sent.
+   */
+  readonly presence: 'required' | 'usual' | 'optional' | 'never';
   /** Further words for what it identifies, such as the segment of a URL that precedes it. */
   readonly context?: string | undefined;
   /** The list of the same record whose length it states. */
@@ -73,8 +76,10 @@ export interface ApiAnswer {
   readonly createdId?: string;
 }
 
+/** Status 303 points to the result of a request that has succeeded (RFC 9110, 15.4.4). */
 export function isAccepted(answer: ApiAnswer | undefined): boolean {
-  return answer !== undefined && answer.status >= 200 && answer.status < 300;
+  const { status = 0 } = answer ?? {};
+  return (status >= 200 && status < 300) || status === 303;
 }
 
 /** Whether the node has said nothing about its data, as while it starts or has no leader. */

@@ -13,6 +13,7 @@ import type { NodeKnowledge } from './faults/bound-nemesis.ts';
 import { createFunctionClient } from './clients/function-client.ts';
 import { createGrpcConnector } from './clients/grpc-client.ts';
 import { createHttpClient } from './clients/http-client.ts';
+import { mergeHeaders } from './clients/http-headers.ts';
 import type { HttpClient } from './clients/http-requests.ts';
 import { createInspector } from './inspect.ts';
 import { KeyUse } from './clients/key-use.ts';
@@ -48,7 +49,7 @@ export function createDriver(
   const headers = findHttpClient(definition)?.options.headers ?? {};
   const createTarget = createTargetFactory(
     directory,
-    headers,
+    api?.headers === undefined ? headers : mergeHeaders(api.headers, headers),
     (client) => (client ? createClients({ client }, cwd) : clients).query,
   );
   const connect = (

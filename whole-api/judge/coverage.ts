@@ -1,6 +1,6 @@
 // What a run of the workload `api` has exercised.
 import { learnNoise, listDifferences } from '../observations/answers.ts';
-import { type ApiDescription, isAccepted } from '../../core/api/description.ts';
+import { type ApiDescription, type Shape, isAccepted } from '../../core/api/description.ts';
 import { type ScriptedRequest, listWrites } from '../../core/api/script.ts';
 import { type Transcript, listReferences } from '../observations/transcript.ts';
 import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
@@ -48,7 +48,29 @@ export function listOperationEntries(
       return { ...entry, name, exercised: 0, reason };
     }),
     ...omitted.map(({ name, reason }) => ({ ...entry, name, exercised: 0, reason })),
+    ...operations
+      .filter(({ name }) => names.has(name))
+      .flatMap(({ name, shape }) => listUnsentFields(shape).map((field) => `${field} of ${name}`))
+      .map((name) => ({ ...entry, name: `the field ${name}`, exercised: 0, reason: whyUnsent })),
   ];
+}
+
+const whyUnsent = 'never sent, because it takes an address and has no `example`';
+
+/** Lists the names of the fields, at any depth, that no request has. */
+export function listUnsentFields(root: Shape): string[] {
+  const names = new Set<string>();
+  // The loop also visits what it adds, and each shape of a cycle only once.
+  const shapes = new Set([root]);
+  for (const shape of shapes) {
+    if (shape.kind === 'list') shapes.add(shape.item);
+    for (const option of shape.kind === 'choice' ? shape.options : []) shapes.add(option);
+    for (const field of shape.kind === 'record' ? shape.fields : []) {
+      if (field.presence === 'never') names.add(field.name);
+      else shapes.add(field.shape);
+    }
+  }
+  return [...names];
 }
 
 /** The outcomes of the comparisons that need control runs. Each is undefined if it was not due. */

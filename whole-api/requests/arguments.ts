@@ -184,10 +184,11 @@ export class ArgumentSource {
   }
 
   #drawRecord(
-    { fields }: Shape & { kind: 'record' },
+    { fields: declared }: Shape & { kind: 'record' },
     { slot, path }: Place,
     drawing: Drawing,
   ): Json {
+    const fields = declared.filter(({ presence }) => presence !== 'never');
     const record: Record<string, Json> = {};
     // Of many optional fields, one is nearly always wrong.
     const share = Math.min(drawing.fullness, 3 / fields.length);

@@ -1,5 +1,4 @@
 // The values that earlier writes have returned or stored, which later requests can name.
-import { isOutwardField, looksOutward, splitWords } from '../../core/api/addresses.ts';
 import type { ApiAnswer, ApiOperation } from '../../core/api/description.ts';
 import type { Reference } from '../../core/api/script.ts';
 import type { Json } from '../../core/json.ts';
@@ -66,7 +65,7 @@ export class KnownValues {
     const visit = (value: Json | undefined, path: readonly (string | number)[]): void => {
       const names = path.slice(1).filter((key) => typeof key === 'string');
       const name = names.at(-1) ?? 'id';
-      if (left <= 0 || isOutwardField(name)) return;
+      if (left <= 0) return;
       if (typeof value === 'object' && value !== null) {
         for (const [key, part] of Object.entries(value) as [string, Json][])
           visit(part, [...path, Array.isArray(value) ? Number(key) : key]);
@@ -109,7 +108,15 @@ export class KnownValues {
 
 function isUsable(value: unknown): value is string | number {
   if (typeof value !== 'string') return typeof value === 'number';
-  return value !== '' && value.length <= maxValueLength && !looksOutward(value);
+  return value !== '' && value.length <= maxValueLength;
+}
+
+/** Splits a name in any case into lowercase words without a plural ending. */
+function splitWords(name: string): string[] {
+  const words = name.match(/[A-Z]{2,}s(?![a-z])|[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g) ?? [];
+  return words.map((word) =>
+    word.toLowerCase().replace(/(?<=ss|x)es$|(?<=[^s]{2}|\w{2}[^s])s$/, ''),
+  );
 }
 
 /** The last segments of a URL name the object, or an action and its object. */

@@ -13,7 +13,7 @@ export interface ApiDefinition {
   readonly without?: readonly string[];
   /** Fields that differ by design: of all operations, as in `seen-time`, or of one, as in `GET /jobs/{id} worker`. */
   readonly ignore?: readonly string[];
-  /** Headers of every request. Default: those of an `http` client. */
+  /** Headers of every request, including those of `ready`, `leader` and `setup`. Default: those of an `http` client. */
   readonly headers?: HttpHeaders;
 }
 

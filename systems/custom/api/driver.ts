@@ -55,6 +55,7 @@ function createHttpClient(
       const peer = directory.describe(node);
       const transport = { ...directory.getTransport(node), staysInCluster: true };
       const agent = createAgent(transport, 1);
+      const addresses = directory.describeCluster(node).map(({ address }) => address);
       return {
         async send(request) {
           using deadline = createDeadline(clock, timeoutMs);
@@ -63,7 +64,7 @@ function createHttpClient(
           const headers = { ...own, ...resolveHeaders(common, outgoing) };
           const exchange = { method, path, body, headers, agent, signal: deadline.signal };
           const { reply } = await followRedirects(peer, exchange, transport);
-          return reply.kind === 'answer' ? toAnswer(reply) : toSilence(reply.error);
+          return reply.kind === 'answer' ? toAnswer(reply, addresses) : toSilence(reply.error);
         },
         [Symbol.dispose]: () => agent.destroy(),
       };
@@ -71,7 +72,16 @@ function createHttpClient(
   };
 }
 
-function toAnswer({ status, text, headers: { location } }: HttpResponse): ApiAnswer {
+/**
+ * A service builds its links from the header `Host`, so each replica names itself. A link may also have been
+ * stored through another node, so the `addresses` of all nodes become one.
+ */
+export function toAnswer(
+  { status, text: raw, headers: { location } }: Pick<HttpResponse, 'status' | 'text' | 'headers'>,
+  addresses: readonly string[],
+): ApiAnswer {
+  const anyNode = `(?<!\\d)(?:${addresses.map((each) => RegExp.escape(each)).join('|')})(?!\\d)`;
+  const text = raw.replaceAll(new RegExp(anyNode, 'g'), 'node.invalid');
   const createdId = location?.split('/').at(-1);
   return { status, body: tryParseExactJson(text) ?? text, ...(createdId && { createdId }) };
 }

@@ -1,6 +1,5 @@
 // Reads example requests in the format of the HTTP clients of VS Code and JetBrains. A request may also
 // have its body on its first line. Each example is an operation, whose values dtest varies.
-import { isOutwardField, looksOutward } from '../../../core/api/addresses.ts';
 import type { Field, Shape } from '../../../core/api/description.ts';
 import { type Json, type JsonObject, isObject, tryParseJson } from '../../../core/json.ts';
 import { discoverInHeaders, discoverSecrets } from '../../../core/secrets/discover.ts';
@@ -120,11 +119,6 @@ function toOperation(example: Example, name: string): HttpOperation {
   const names = new Set(
     [...`${target} ${text}`.matchAll(placeholder)].map(([, each = '']) => each),
   );
-  const outward = [...names].find((each) => isOutwardField(each));
-  if (outward !== undefined)
-    throw new Error(
-      `line ${line}: expected a value in place of {${outward}}, because dtest invents no address or path`,
-    );
   const variables = [...names].map((each): Field => ({
     name: each,
     presence: 'required',
@@ -133,7 +127,7 @@ function toOperation(example: Example, name: string): HttpOperation {
   }));
   const fields: Field[] = [
     { name: 'params', presence: 'required', shape: { kind: 'record', fields: variables } },
-    { name: 'body', presence: 'required', shape: toShape(json ?? text, '') },
+    { name: 'body', presence: 'required', shape: toShape(json ?? text) },
   ];
   return {
     name,
@@ -152,15 +146,15 @@ function toOperation(example: Example, name: string): HttpOperation {
   };
 }
 
-function toShape(value: Json, name: string): Shape {
-  if (isFixed(value, name)) return { kind: 'constant', values: [value] };
+function toShape(value: Json): Shape {
+  if (isFixed(value)) return { kind: 'constant', values: [value] };
   if (Array.isArray(value)) {
-    const options = toList(value).map((each) => toShape(each, name));
+    const options = toList(value).map(toShape);
     return { kind: 'list', item: { kind: 'choice', options }, minItems: 0 };
   }
   if (isObject(value)) {
     const fields = Object.entries(value).map(([key, part = null]): Field => {
-      const shape = toShape(part, key);
+      const shape = toShape(part);
       return { name: key, shape, presence: shape.kind === 'constant' ? 'required' : 'usual' };
     });
     return { kind: 'record', fields };
@@ -170,11 +164,11 @@ function toShape(value: Json, name: string): Shape {
   return { kind: 'leaf', type: typeof value === 'number' ? ofNumber : ofOther, examples: [value] };
 }
 
-/** An address or a path stays as the user wrote it, and so does a text with a placeholder or a secret. */
-function isFixed(value: Json, name: string): boolean {
-  if (value === null || isOutwardField(name)) return true;
+/** A text with a placeholder or a secret stays as the user wrote it. */
+function isFixed(value: Json): boolean {
+  if (value === null) return true;
   if (typeof value === 'string')
-    return looksOutward(value) || [placeholder, secretMark].some((each) => value.search(each) >= 0);
+    return [placeholder, secretMark].some((each) => value.search(each) >= 0);
   return Array.isArray(value) && value.length === 0;
 }
 

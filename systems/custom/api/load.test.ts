@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { rngOf } from '../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
+import { listUnsentFields } from '../../../whole-api/judge/coverage.ts';
 import { RequestSource } from '../../../whole-api/requests/requests.ts';
 import { forgetSecrets, maskSecrets } from '../../../core/secrets/mask.ts';
 import type { ApiDefinition } from './definition.ts';
@@ -59,32 +60,38 @@ it('ends a recursive schema, and takes only the path of a server', async () => {
   expect(sent).toContain('POST /v2/jobs {"parts":[{}]}');
 });
 
-it('invents no address or path, and copies none from an example or an answer', async () => {
+it('sends the addresses that the description or the service gives', async () => {
   const properties = {
-    target: { type: 'string', format: 'uri' },
-    webhookUrl: { type: 'string' },
-    log_file: { type: 'string' },
-    source: { type: 'string', example: 'db.invalid:5432' },
+    location: { type: 'string', example: 'Europe/Paris' },
+    site: { type: 'string', format: 'uri', example: 'http://shop.test/' },
+    host: { type: 'string' },
   };
-  const sent = await generate(describeBody({ properties }), { source: 'http://db.invalid/' });
-  expect(sent.join()).toContain('source');
-  expect(sent.join()).not.toMatch(/target|webhook|log_file|invalid|\$from/);
+  const sent = (await generate(describeBody({ properties }), { host: 'db.test:5432' })).join();
+  expect(sent).toContain('"location":"Europe/Paris"');
+  expect(sent).toContain('"site":"http://shop.test/"');
+  expect(sent).toContain('"host":{"$from"');
 });
 
-it('omits an operation that needs an address', async () => {
-  const schema = { required: ['url'], properties: { url: { type: 'string' } } };
-  expect((await load(describeBody(schema))).omitted).toEqual([
-    { name: 'POST /jobs', reason: 'it needs an address or a path' },
-  ]);
+it('invents a reserved address only for a required field, and lists the others', async () => {
+  const uri = { type: 'string', format: 'uri' };
+  const properties = {
+    owner: { type: 'string', format: 'email' },
+    target: uri,
+    options: { properties: { mirrors: { type: 'array', items: { anyOf: [uri] } } } },
+  };
+  const files = describeBody({ required: ['owner'], properties });
+  const sent = (await generate(files)).join();
+  expect(sent).toContain('"owner":"user@a.example.invalid"');
+  expect(sent).not.toMatch(/target|mirrors/);
+  expect(listUnsentFields((await load(files)).operations[0]!.shape)).toEqual(['target', 'mirrors']);
 });
 
-it('varies the values of examples, apart from addresses', async () => {
+it('varies the values of examples', async () => {
   const text =
-    '@host = http://localhost:80\nPUT {{host}}/nodes/{name}\nX-Key: 1\n\n{"size": 7, "address": "127.0.0.1"}';
+    '@host = http://localhost:80\nPUT {{host}}/files/{file}\nX-Key: 1\n\n{"size": 7, "address": "127.0.0.1"}';
   const sent = await generate({ 'api.http': text });
-  expect(sent).toContain('PUT /nodes/a {"size":7,"address":"127.0.0.1"}');
+  expect(sent).toContain('PUT /files/a {"size":7,"address":"127.0.0.1"}');
   expect(sent.join()).toContain('"size":0');
-  expect(sent.filter((each) => !each.includes('"address":"127.0.0.1"'))).toEqual([]);
 });
 
 it.for<[Record<string, unknown>, RegExp]>([
@@ -98,7 +105,6 @@ it.for<[Record<string, unknown>, RegExp]>([
   [describeBody({ $ref: 'http://127.0.0.1:1/job.json' }), /expected a \$ref to a file in/],
   [describeBody({ $ref: '../job.json' }), /expected a \$ref to a file in/],
   [{ 'api.http': 'GET /a\n###\nFETCH /b' }, /^api\.http: line 3: expected a request/],
-  [{ 'api.http': 'POST /hooks {"to": "{url}"}' }, /line 1: .* invents no address/],
 ])('names the place of a mistake (%#)', async ([files, message]) => {
   await expect(load(files)).rejects.toThrow(message);
 });

@@ -18,7 +18,7 @@ import {
   placeholder,
   toText,
 } from './http-operation.ts';
-import { OutwardField, SchemaShapes, toList } from './schema-shapes.ts';
+import { SchemaShapes, toList } from './schema-shapes.ts';
 
 const methods = ['get', 'put', 'post', 'patch', 'delete'];
 
@@ -42,9 +42,7 @@ export async function readOpenApi(file: string): Promise<HttpDescription> {
       try {
         operations.push(toOperation(route, item[method], context));
       } catch (error) {
-        if (error instanceof OutwardField)
-          omitted.push({ name, reason: 'it needs an address or a path' });
-        else if (error instanceof UnsupportedBody) omitted.push({ name, reason: error.message });
+        if (error instanceof UnsupportedBody) omitted.push({ name, reason: error.message });
         else throw new Error(`paths → ${template} → ${method}: ${messageOf(error)}`);
       }
     }
@@ -114,13 +112,13 @@ function toOperation(route: Route, given: Json | undefined, context: Context): H
   const parameters = listParameters(item, given);
   const inUrl = (place: string): Field => {
     const own = parameters.filter((each) => each.in === place);
-    const fields = own.flatMap((each) => toField(each, context) ?? []);
+    const fields = own.map((each) => toField(each, context));
     return { name: place, presence: 'required', shape: { kind: 'record', fields } };
   };
   const names = [...template.matchAll(placeholder)].map(([, name = '']) => name);
   const path = names.map((name): Field => {
     const parameter = parameters.find((each) => each.in === 'path' && each.name === name);
-    const field = toField({ type: 'string', ...parameter, name, required: true }, context) as Field;
+    const field = toField({ type: 'string', ...parameter, name, required: true }, context);
     return { ...field, shape: toName(field.shape), context: findCollection(template, name) };
   });
   const body = findBody(given, parameters, context);
@@ -153,7 +151,7 @@ function listParameters(item: JsonObject, operation: JsonObject): JsonObject[] {
   return [...byKey.values()];
 }
 
-function toField(parameter: JsonObject, { shapes }: Context): Field | undefined {
+function toField(parameter: JsonObject, { shapes }: Context): Field {
   const { name, schema = parameter, required, example } = parameter;
   const described = example !== undefined && isObject(schema) ? { ...schema, example } : schema;
   return shapes.toField(toText(name), described, required === true);
@@ -180,7 +178,7 @@ function findBody(
   const form = parameters.filter((each) => each.in === 'formData');
   if (form.some(({ type }) => type === 'file')) throw new UnsupportedBody('it uploads a file');
   if (form.length > 0) {
-    const fields = form.flatMap((each) => toField(each, context) ?? []);
+    const fields = form.map((each) => toField(each, context));
     return { type: formType, shape: { kind: 'record', fields } };
   }
   const parameter = parameters.find((each) => each.in === 'body');
@@ -196,7 +194,7 @@ function findBody(
   const { schema } = parameter ?? (isObject(content[type]) ? content[type] : {});
   return {
     type: type === '*/*' ? 'application/json' : type,
-    shape: shapes.toShape(schema, 'body'),
+    shape: shapes.toShape(schema),
   };
 }
 

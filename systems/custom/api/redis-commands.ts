@@ -7,7 +7,6 @@ import type {
   Field,
   Shape,
 } from '../../../core/api/description.ts';
-import { isOutwardField } from '../../../core/api/addresses.ts';
 import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import { toText } from './http-operation.ts';
 import { toList } from './schema-shapes.ts';
@@ -38,8 +37,6 @@ export async function describeCommands(connection: ApiConnection): Promise<ApiDe
     const args = toList(doc.arguments).filter(isObject);
     if (toList(categories).some((each) => unsafeCategories.includes(toText(each))))
       omitted.push({ name, reason: 'Redis marks it as dangerous' });
-    else if (args.some((each) => isOutward(each) && !hasFlag(each, 'optional')))
-      omitted.push({ name, reason: 'it needs an address or a path' });
     else if (isRead && toList(tips).includes('nondeterministic_output'))
       omitted.push({ name, reason: 'Redis marks its output as nondeterministic' });
     else {
@@ -67,14 +64,10 @@ function hasFlag({ flags }: JsonObject, flag: string): boolean {
   return toList(flags).includes(flag);
 }
 
-function isOutward({ name, type }: JsonObject): boolean {
-  return type === 'string' && isOutwardField(toText(name));
-}
-
 /** The names of the fields end in their positions, since two arguments may have one name. */
 function toRecord(given: readonly JsonObject[]): Shape {
   // A request that blocks would stop the only client.
-  const args = given.filter((each) => each.token !== 'BLOCK' && !isOutward(each));
+  const args = given.filter((each) => each.token !== 'BLOCK');
   const nameAt = (at: number): string => `${toText(args[at]?.name)}#${at}`;
   const fields = args.map((arg, at): Field => {
     const next = args[at + 1] ?? {};

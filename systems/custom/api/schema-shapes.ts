@@ -1,6 +1,5 @@
 // Converts the JSON schemas of OpenAPI 2, 3.0 and 3.1 to shapes. The service, and not its schema, decides
 // which requests are valid, so constraints such as `pattern` and `not` are left to learning.
-import { isOutwardField, looksOutward } from '../../../core/api/addresses.ts';
 import type { Field, Leaf, Shape } from '../../../core/api/description.ts';
 import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 
@@ -11,78 +10,83 @@ const formatted: Readonly<Record<string, readonly Json[]>> = {
   uuid: ['00000000-0000-4000-8000-000000000001', '00000000-0000-4000-8000-000000000002'],
 };
 
+const hosts = ['a', 'b', 'c', 'd'].map((label) => `${label}.example.invalid`);
+const urls = hosts.map((host) => `https://${host}/`);
+const emails = hosts.map((host) => `user@${host}`);
+/** By format, addresses that are reserved, and so belong to nobody (RFC 2606, 5737 and 3849). */
+const reservedAddresses = new Map<string, readonly Json[]>([
+  ...['uri', 'iri', 'url', 'uri-reference', 'iri-reference'].map((each) => [each, urls] as const),
+  ...['hostname', 'idn-hostname'].map((each) => [each, hosts] as const),
+  ...['email', 'idn-email'].map((each) => [each, emails] as const),
+  ['ipv4', ['192.0.2.1', '192.0.2.2']],
+  ['ipv6', ['2001:db8::1', '2001:db8::2']],
+]);
+
 const text: Leaf = { kind: 'leaf', type: 'string' };
 const anyValue: Shape = { kind: 'choice', options: [text, { kind: 'leaf', type: 'integer' }] };
 
-/** A required field of a schema would need an address or a path. */
-export class OutwardField extends Error {}
-
 /** The converter of one description, whose references have been replaced with their targets. */
 export class SchemaShapes {
-  readonly #shapes = new Map<JsonObject, Shape | OutwardField>();
+  readonly #shapes = new Map<JsonObject, Shape>();
+  /** The shapes that consist of addresses for which the description has no example. */
+  readonly #invented = new Set<Shape>();
 
-  /** Returns undefined for an optional field that must not be generated. Throws `OutwardField` for a required one. */
-  toField(name: string, schema: Json | undefined, isRequired: boolean): Field | undefined {
-    try {
-      // A switch such as `usePath` names nothing.
-      const isSwitch = isObject(schema) && (schema.type === 'boolean' || schema.enum !== undefined);
-      if (!isSwitch && isOutwardField(name)) throw new OutwardField(name);
-      return {
-        name,
-        shape: this.toShape(schema, name),
-        presence: isRequired ? 'required' : 'optional',
-      };
-    } catch (error) {
-      if (isRequired || !(error instanceof OutwardField)) throw error;
-      return undefined;
-    }
+  toField(name: string, schema: Json | undefined, isRequired: boolean): Field {
+    const shape = this.toShape(schema);
+    if (isRequired) return { name, shape, presence: 'required' };
+    return { name, shape, presence: this.#invented.has(shape) ? 'never' : 'optional' };
   }
 
-  toShape(schema: Json | undefined, name: string): Shape {
+  toShape(schema: Json | undefined): Shape {
     if (!isObject(schema)) return anyValue;
     const known = this.#shapes.get(schema);
-    if (known instanceof OutwardField) throw known;
     if (known !== undefined) return known;
     // A schema may contain itself, and then finds this choice, which gets its option later.
     const options: Shape[] = [];
     this.#shapes.set(schema, { kind: 'choice', options });
-    try {
-      const shape = this.#convert(mergeParts(schema), name);
-      options.push(shape);
-      this.#shapes.set(schema, shape);
-      return shape;
-    } catch (error) {
-      if (error instanceof OutwardField) this.#shapes.set(schema, error);
-      options.push({ kind: 'constant', values: [null] });
-      throw error;
-    }
+    const shape = this.#convert(mergeParts(schema));
+    options.push(shape);
+    this.#shapes.set(schema, shape);
+    return shape;
   }
 
-  #convert(schema: JsonObject, name: string): Shape {
+  /** Records that a shape is invented if all of its parts are. */
+  #inherit(shape: Shape, parts: readonly Shape[]): Shape {
+    if (parts.every((part) => this.#invented.has(part))) this.#invented.add(shape);
+    return shape;
+  }
+
+  #convert(schema: JsonObject): Shape {
     const values = schema.const === undefined ? toList(schema.enum) : [schema.const];
     if (values.length > 0) return { kind: 'constant', values };
     const alternatives = toList(schema.oneOf ?? schema.anyOf);
-    if (alternatives.length > 0) return this.#convertChoice(schema, alternatives, name);
+    if (alternatives.length > 0) return this.#convertChoice(schema, alternatives);
     const type = toList(schema.type).find((each) => each !== 'null') ?? schema.type;
     if (type === 'null') return { kind: 'constant', values: [null] };
     if (type === 'array' || schema.items !== undefined) {
       const minItems = Math.min(toNumber(schema.minItems) ?? 0, 8);
-      return { kind: 'list', item: this.toShape(schema.items, name), minItems };
+      const item = this.toShape(schema.items);
+      return this.#inherit({ kind: 'list', item, minItems }, [item]);
     }
     if (type === 'object' || (schema.properties ?? schema.additionalProperties) !== undefined)
       return this.#convertRecord(schema);
-    if (isOutwardField('', toFormat(schema))) throw new OutwardField(name);
+    const addresses = reservedAddresses.get(toFormat(schema));
+    if (addresses !== undefined && listExamples(schema).length === 0) {
+      const shape = { ...text, examples: addresses };
+      this.#invented.add(shape);
+      return shape;
+    }
     return type === undefined ? anyValue : toLeaf(schema, type);
   }
 
-  #convertChoice(schema: JsonObject, alternatives: readonly Json[], name: string): Shape {
+  #convertChoice(schema: JsonObject, alternatives: readonly Json[]): Shape {
     const { oneOf: _, anyOf: __, ...common } = schema;
     const options = alternatives
       .filter((each) => !isObject(each) || each.type !== 'null')
       .map((each) => (common.properties === undefined ? each : { allOf: [common, each] }))
-      .flatMap((each) => this.toField('', each, false)?.shape ?? []);
-    if (options.length === 0) throw new OutwardField(name);
-    return { kind: 'choice', options };
+      .map((each) => this.toShape(each));
+    if (options.length === 0) return { kind: 'constant', values: [null] };
+    return this.#inherit({ kind: 'choice', options }, options);
   }
 
   #convertRecord({ properties, required, additionalProperties }: JsonObject): Shape {
@@ -90,12 +94,12 @@ export class SchemaShapes {
     if (declared.length === 0 && properties === undefined && additionalProperties !== false) {
       // Most stores of free-form documents need an ID.
       const names = isObject(additionalProperties) ? ['a', 'b'] : ['id', 'a', 'b'];
-      const fields = names.flatMap((each) => this.toField(each, additionalProperties, false) ?? []);
+      const fields = names.map((each) => this.toField(each, additionalProperties, false));
       return { kind: 'record', fields };
     }
     const fields = declared
       .filter(([, part]) => !isObject(part) || part.readOnly !== true)
-      .flatMap(([each, part]) => this.toField(each, part, toList(required).includes(each)) ?? []);
+      .map(([each, part]) => this.toField(each, part, toList(required).includes(each)));
     return { kind: 'record', fields };
   }
 }
@@ -120,13 +124,7 @@ function mergeParts(schema: JsonObject, outer: readonly JsonObject[] = []): Json
 
 function toLeaf(schema: JsonObject, type: Json): Leaf {
   const format = toFormat(schema);
-  const examples = [
-    ...(formatted[format] ?? []),
-    schema.example,
-    ...toList(schema.examples),
-  ].filter((each): each is Json =>
-    typeof each === 'string' ? !looksOutward(each) : typeof each === 'number',
-  );
+  const examples = [...(formatted[format] ?? []), ...listExamples(schema)];
   if (type === 'boolean') return { kind: 'leaf', type };
   const limits = { min: toNumber(schema.minimum), max: toNumber(schema.maximum) };
   if (type === 'integer' || type === 'number') return { kind: 'leaf', type, examples, ...limits };
@@ -135,6 +133,12 @@ function toLeaf(schema: JsonObject, type: Json): Leaf {
   if (format === 'byte' || schema.contentEncoding === 'base64')
     return { ...text, encoding: 'base64' };
   return { ...text, examples, min: toNumber(schema.minLength), max: toNumber(schema.maxLength) };
+}
+
+function listExamples({ example, examples }: JsonObject): Json[] {
+  return [example, ...toList(examples)].filter(
+    (each) => typeof each === 'string' || typeof each === 'number',
+  );
 }
 
 function toFormat({ format }: JsonObject): string {

@@ -59,6 +59,16 @@ export function resolveHeaders(
   return values;
 }
 
+/** Returns the headers of both. Those of `preferred` replace others of the same name. */
+export function mergeHeaders(others: HttpHeaders, preferred: HttpHeaders): HttpHeaders {
+  if (typeof others !== 'function' && typeof preferred !== 'function')
+    return { ...others, ...preferred };
+  return (request) => ({
+    ...resolveHeaders(others, request),
+    ...resolveHeaders(preferred, request),
+  });
+}
+
 /**
  * A computed header may repeat a part of its request, which is evidence. Unless its name is that of
  * a secret, only what looks generated and comes from elsewhere is therefore masked.
