@@ -10,9 +10,27 @@ export const apiOps = { read: 'api-read', write: 'api-write' } as const;
 export type Shape =
   | { readonly kind: 'constant'; readonly values: readonly Json[] }
   | Leaf
-  | { readonly kind: 'choice'; readonly options: readonly Shape[] }
-  | { readonly kind: 'list'; readonly item: Shape; readonly minItems: number }
+  | Choice
+  | List
   | { readonly kind: 'record'; readonly fields: readonly Field[] };
+
+export interface Choice {
+  readonly kind: 'choice';
+  readonly options: readonly Shape[];
+  /** Whole values, which are tried before the options. */
+  readonly examples?: readonly Json[];
+  /** Whether null may end a value that has become large. */
+  readonly isNullable?: boolean;
+}
+
+export interface List {
+  readonly kind: 'list';
+  readonly item: Shape;
+  /** The shapes of the first items, as in a tuple. */
+  readonly leading?: readonly Shape[];
+  readonly minItems: number;
+  readonly maxItems?: number | undefined;
+}
 
 /** A value that comes from a small pool, or from an earlier response. */
 export interface Leaf {
@@ -26,6 +44,8 @@ export interface Leaf {
   /** The limits of a number, or of the length of a text. */
   readonly min?: number | undefined;
   readonly max?: number | undefined;
+  /** A number is a multiple of it. */
+  readonly step?: number | undefined;
 }
 
 export interface Field {

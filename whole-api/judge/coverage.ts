@@ -63,7 +63,8 @@ export function listUnsentFields(root: Shape): string[] {
   // The loop also visits what it adds, and each shape of a cycle only once.
   const shapes = new Set([root]);
   for (const shape of shapes) {
-    if (shape.kind === 'list') shapes.add(shape.item);
+    for (const item of shape.kind === 'list' ? [shape.item, ...(shape.leading ?? [])] : [])
+      shapes.add(item);
     for (const option of shape.kind === 'choice' ? shape.options : []) shapes.add(option);
     for (const field of shape.kind === 'record' ? shape.fields : []) {
       if (field.presence === 'never') names.add(field.name);

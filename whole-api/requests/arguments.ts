@@ -7,7 +7,9 @@
 import {
   type ApiAnswer,
   type ApiOperation,
+  type Choice,
   type Leaf,
+  type List,
   type Shape,
   isAccepted,
 } from '../../core/api/description.ts';
@@ -33,6 +35,10 @@ const recentShare = 0.3;
 const recentValues = 2;
 /** The records that a request may nest, apart from those that it must. */
 const maxDepth = 6;
+/** The parts that a request may have, apart from those that it must, and the limit for those. */
+const maxParts = { optional: 200, required: 5000 };
+/** The weight of all whole examples, once they have been tried, beside that of an option. */
+const examplePrior = 0.25;
 
 interface Score {
   accepted: number;
@@ -80,6 +86,8 @@ interface Drawing {
   readonly scores: Score[];
   readonly identifiers: Score[];
   readonly leaves: DrawnLeaf[];
+  /** The number of shapes that have been drawn. */
+  parts: number;
   isPremature: boolean;
 }
 
@@ -105,6 +113,7 @@ export class ArgumentSource {
       scores: [],
       identifiers: [],
       leaves: [],
+      parts: 0,
       isPremature: false,
     };
     const args = this.#drawShape(
@@ -150,37 +159,56 @@ export class ArgumentSource {
   #drawShape(shape: Shape, place: Place, drawing: Drawing): Json {
     const { slot, path } = place;
     // A schema may require itself.
-    if (path.length > 3 * maxDepth) return null;
+    if (path.length > 3 * maxDepth || drawing.parts++ > maxParts.required) return null;
     switch (shape.kind) {
       case 'constant':
         return this.#choose(slot, toEqualOptions(shape.values), drawing).value;
       case 'leaf':
         return this.#drawLeaf(shape, place, drawing);
-      case 'choice': {
-        const { key, value } = this.#choose(slot, toEqualOptions(shape.options), drawing);
-        if (slot.length > 1000) return null;
-        return this.#drawShape(value, { ...place, slot: `${slot}|${key}` }, drawing);
-      }
-      case 'list': {
-        const usual = drawing.fullness === 0 ? [0, 1] : [1, 5, 2, 1];
-        const priors = path.length > maxDepth ? [1] : usual;
-        const lengths = priors.map((prior, at) => ({
-          key: String(at),
-          value: Math.max(at, shape.minItems),
-          prior,
-        }));
-        const { value: length } = this.#choose(`${slot}#`, lengths, drawing);
-        return Array.from({ length }, (_, at) =>
-          this.#drawShape(
-            shape.item,
-            { ...place, slot: `${slot}[]`, path: [...path, at] },
-            drawing,
-          ),
-        );
-      }
+      case 'choice':
+        return this.#drawChoice(shape, place, drawing);
+      case 'list':
+        return this.#drawList(shape, place, drawing);
       case 'record':
         return this.#drawRecord(shape, place, drawing);
     }
+  }
+
+  #drawChoice(
+    { options, examples = [], isNullable }: Choice,
+    place: Place,
+    drawing: Drawing,
+  ): Json {
+    const { slot, path } = place;
+    if (slot.length > 1000 || (isNullable === true && isLarge(path, drawing))) return null;
+    const wholes = examples.map((example, at): Option<Shape> => ({
+      key: `example ${at}`,
+      value: { kind: 'constant', values: [example] },
+      prior: examplePrior / examples.length,
+    }));
+    const untried = wholes.find(({ key }) => this.#getScore(slot, key).tried === 0);
+    const all = [...toEqualOptions(options), ...wholes];
+    const flat = all.filter(({ value: { kind } }) => kind === 'leaf' || kind === 'constant');
+    const allowed = isLarge(path, drawing) && flat.length > 0 ? flat : all;
+    const { key, value } = this.#choose(slot, untried === undefined ? allowed : [untried], drawing);
+    return this.#drawShape(value, { ...place, slot: `${slot}|${key}` }, drawing);
+  }
+
+  #drawList(shape: List, place: Place, drawing: Drawing): Json {
+    const { item, leading = [], minItems, maxItems = Infinity } = shape;
+    const { slot, path } = place;
+    const usual = drawing.fullness === 0 ? [0, 1] : [1, 5, 2, 1];
+    const priors = isLarge(path.slice(1), drawing) ? [1] : usual;
+    const lengths = priors.map((prior, at) => ({
+      key: String(at),
+      value: Math.min(maxItems, Math.max(at, minItems)),
+      prior,
+    }));
+    const { value: length } = this.#choose(`${slot}#`, lengths, drawing);
+    return Array.from({ length }, (_, at) => {
+      const own = { slot: `${slot}[${at < leading.length ? at : ''}]`, path: [...path, at] };
+      return this.#drawShape(leading[at] ?? item, { ...place, ...own }, drawing);
+    });
   }
 
   #drawRecord(
@@ -196,12 +224,12 @@ export class ArgumentSource {
     // In a command language, such a record is an option.
     const isDocument = drawing.operation.path.length > 0;
     const keepsNested =
-      this.#isThorough && isDocument && nested.length === 1 && path.length < maxDepth;
+      this.#isThorough && isDocument && nested.length === 1 && !isLarge(path, drawing);
     for (const { name, shape, presence, context } of fields) {
       const own = { slot: `${slot} ${name}`, name, context, path: [...path, name] };
       const prior = presence === 'usual' ? 0.5 + drawing.fullness / 2 : share;
       const options = [
-        { key: 'present', value: true, prior: path.length < maxDepth ? prior : 0 },
+        { key: 'present', value: true, prior: isLarge(path, drawing) ? 0 : prior },
         { key: 'absent', value: false, prior: 1 - prior },
       ];
       const isNeeded = presence === 'required' || (keepsNested && shape.kind === 'record');
@@ -290,16 +318,28 @@ export class ArgumentSource {
   }
 }
 
+/** Whether a request must end as soon as its shapes allow. */
+function isLarge(path: Place['path'], { parts }: Drawing): boolean {
+  return path.length >= maxDepth || parts > maxParts.optional;
+}
+
 function toEqualOptions<Value>(values: readonly Value[]): Option<Value>[] {
   return values.map((value, at) => ({ key: String(at), value, prior: 1 }));
 }
 
 function listLiterals(shape: Leaf): Option<Json>[] {
-  const { type, examples = [], encoding, min = -Infinity, max = Infinity } = shape;
+  const { type, examples = [], encoding, step, min = -Infinity, max = Infinity } = shape;
+  const fitNumber = (value: number): number => {
+    if (step === undefined || step <= 0) return Math.min(max, Math.max(min, value));
+    const factor = Math.max(Math.ceil(min / step), Math.round(value / step));
+    const multiple = Math.min(Math.floor(max / step), factor) * step;
+    // Three times 0.1 is not 0.3.
+    return Number.isInteger(multiple) ? multiple : Number(multiple.toPrecision(15));
+  };
   const fit = (value: Json): Json => {
-    if (typeof value === 'number') return Math.min(max, Math.max(min, value));
+    if (typeof value === 'number') return fitNumber(value);
     if (typeof value !== 'string') return value;
-    return value.padEnd(Math.min(min, 100), value.at(-1) ?? 'a').slice(0, Math.min(max, 100));
+    return value.padEnd(Math.min(min, 10_000), value.at(-1) ?? 'a').slice(0, max);
   };
   const encode = (value: Json): Json => {
     if (encoding === 'decimal') return JSON.stringify(value);

@@ -13,9 +13,9 @@ import {
   fillUrl,
   findCollection,
   placeholder,
+  toList,
   toText,
 } from './http-operation.ts';
-import { toList } from './schema-shapes.ts';
 
 interface Example {
   readonly line: number;

@@ -1,6 +1,7 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import type { Json } from '../../../core/json.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { listUnsentFields } from '../../../whole-api/judge/coverage.ts';
@@ -13,11 +14,13 @@ const root = createSuiteDirectory();
 
 async function load(files: Record<string, unknown>, api: Partial<ApiDefinition> = {}) {
   const directory = mkdtempSync(join(root, 'api-'));
-  for (const [name, content] of Object.entries(files))
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(
       join(directory, name),
       typeof content === 'string' ? content : JSON.stringify(content),
     );
+  }
   const { http } = await loadApi({ description: Object.keys(files)[0]!, ...api }, directory);
   return http!;
 }
@@ -58,6 +61,142 @@ it('ends a recursive schema, and takes only the path of a server', async () => {
     describeBody({ $ref }, { servers, components: { schemas: { Job } } }),
   );
   expect(sent).toContain('POST /v2/jobs {"parts":[{}]}');
+});
+
+const refer = (name: string) => ({ $ref: `#/components/schemas/${name}` });
+const requireAll = (properties: object) => ({ required: Object.keys(properties), properties });
+
+async function generateBodies(schema: object, schemas: object = {}): Promise<unknown[]> {
+  const sent = await generate(describeBody(schema, { components: { schemas } }));
+  return sent.map((each) => JSON.parse(each.slice('POST /jobs '.length)) as unknown);
+}
+
+function describePost(post: object, template = '/jobs') {
+  return { 'api.json': { openapi: '3.1.0', paths: { [template]: { post } } } };
+}
+
+it('a tree whose children are required but may be null stays small and valid', async () => {
+  const child = { anyOf: [refer('Node'), { type: 'null' }] };
+  const Node = requireAll({ a: child, b: child, c: child, d: child, name: { const: 'n' } });
+  const texts = (await generateBodies(refer('Node'), { Node })).map((each) => JSON.stringify(each));
+  expect(Math.max(...texts.map(({ length }) => length))).toBeLessThan(5000);
+  expect(texts.join()).not.toContain('"name":null');
+});
+
+it.for([
+  [
+    { oneOf: [refer('Book'), refer('Film')] },
+    { novel: 'Book', movie: '#/components/schemas/Film' },
+  ],
+  [{}, { novel: 'Book', movie: 'Film' }],
+] as const)('a subtype has the value of its discriminator (%#)', async ([choice, mapping]) => {
+  const discriminator = { propertyName: 'kind', mapping };
+  const schemas = {
+    Item: { properties: { kind: { type: 'string' } }, discriminator, ...choice },
+    Book: { allOf: [refer('Item'), requireAll({ pages: { const: 9 } })] },
+    Film: { allOf: [refer('Item'), requireAll({ minutes: { const: 90 } })] },
+  };
+  const [book, film] = ['{"kind":"novel","pages":9}', '{"kind":"movie","minutes":90}'];
+  const listKinds = async (name: string) =>
+    new Set((await generateBodies(refer(name), schemas)).map((each) => JSON.stringify(each)));
+  expect(await listKinds('Item')).toEqual(new Set([book, film]));
+  expect(await listKinds('Film')).toEqual(new Set([film]));
+});
+
+it('a discriminator without a mapping has the name of the schema', async () => {
+  const schema = { oneOf: [refer('Memo')], discriminator: { propertyName: 'kind' } };
+  expect(await generateBodies(schema, { Memo: {} })).toContainEqual({ kind: 'Memo' });
+});
+
+it('tries the whole examples of every level first, and defaults', async () => {
+  const schema = {
+    example: { zone: 'of the schema' },
+    ...requireAll({
+      zone: { type: 'string', default: 'UTC' },
+      tags: { items: {}, example: ['x y'] },
+    }),
+  };
+  const examples = { first: { value: { zone: 'of the body' } } };
+  const sent = await generate(
+    describePost({ requestBody: { content: { 'application/json': { schema, examples } } } }),
+  );
+  expect(sent[0]).toBe('POST /jobs {"zone":"of the body"}');
+  expect(sent).toContain('POST /jobs {"zone":"of the schema"}');
+  expect(sent).toContain('POST /jobs {"zone":"UTC","tags":["x y"]}');
+});
+
+it.for<[object, (value: never) => boolean]>([
+  [
+    { type: 'integer', exclusiveMinimum: 0, exclusiveMaximum: 3 },
+    (n: number) => n === 1 || n === 2,
+  ],
+  [
+    { type: 'number', minimum: 0, exclusiveMinimum: true, maximum: 0.1 },
+    (n: number) => n > 0 && n <= 0.1,
+  ],
+  [{ type: 'integer', multipleOf: 5, minimum: 1 }, (n: number) => n % 5 === 0 && n > 0],
+  [{ type: 'string', minLength: 120 }, (text: string) => text.length >= 120],
+  [{ type: 'array', minItems: 12 }, (list: unknown[]) => list.length > 11],
+  [{ type: 'array', maxItems: 1 }, (list: unknown[]) => list.length < 2],
+  [{ prefixItems: [{ const: 'x' }, { const: 2 }] }, (list: unknown[]) => list.join() === 'x,2'],
+  [
+    { allOf: [requireAll({ n: { type: 'integer' } }), { properties: { n: { minimum: 7 } } }] },
+    ({ n }: { n: number }) => Number.isInteger(n) && n >= 7,
+  ],
+  [
+    { properties: { id: { allOf: [{ type: 'string', readOnly: true }] } } },
+    (record: object) => !('id' in record),
+  ],
+])('keeps to %j', async ([schema, isValid]) => {
+  expect((await generateBodies(schema)).filter((each) => !isValid(each as never))).toEqual([]);
+});
+
+it.for<[object, Json, string]>([
+  [{ in: 'query' }, [1, 2], '/a?v=1&v=2'],
+  [{ in: 'query' }, { x: 1, y: 'é' }, '/a?x=1&y=%C3%A9'],
+  [{ in: 'query', explode: false }, [1, 2], '/a?v=1,2'],
+  [{ in: 'query', style: 'pipeDelimited' }, [1, 2], '/a?v=1%7C2'],
+  [{ in: 'query', style: 'deepObject' }, { x: 1 }, '/a?v%5Bx%5D=1'],
+  [{ in: 'query', content: { 'application/json': {} } }, [1], '/a?v=%5B1%5D'],
+  [{ in: 'query', type: 'array' }, [1, 2], '/a?v=1,2'],
+  [{ in: 'path' }, [1, 2], '/1,2'],
+  [{ in: 'path', style: 'label', explode: true }, { x: 1, y: 2 }, '/.x=1.y=2'],
+  [{ in: 'path', style: 'matrix', explode: true }, [1, 2], '/;v=1;v=2'],
+  [{ in: 'header' }, ['a b', 'c/d'], '/a v a b,c/d'],
+  [{ in: 'cookie' }, 7, '/a cookie v=7'],
+])('writes the parameter %j with the value %j as %s', async ([parameter, v, expected]) => {
+  const parameters = [{ name: 'v', required: true, ...parameter }];
+  const { in: place } = parameter as { in: string };
+  const { operations } = await load(describePost({ parameters }, place === 'path' ? '/{v}' : '/a'));
+  const { path, headers } = operations[0]!.render({ [place === 'path' ? 'params' : place]: { v } });
+  expect([path, ...Object.entries(headers).flat()].join(' ')).toBe(expected);
+});
+
+it('the innermost `servers` gives the prefix', async () => {
+  const at = (url: string) => ({ servers: [{ url }] });
+  const paths = {
+    '/a': { get: {} },
+    '/b': { ...at('desk.test/v2/'), get: {}, put: at('https://desk.test') },
+  };
+  const { operations } = await load({ 'api.json': { openapi: '3.0.3', ...at('api/v1'), paths } });
+  expect(operations.map((each) => each.render({}).path)).toEqual(['/api/v1/a', '/v2/b', '/b']);
+});
+
+it('a flaw in a referenced file costs only the operations that need that file', async () => {
+  const take = ($ref: string) => ({
+    requestBody: { content: { 'application/json': { schema: { $ref } } } },
+    responses: { 200: { $ref: 'missing.yaml' } },
+  });
+  const paths = { '/a': { post: take('../types/a.yaml#/A'), put: take('../types/b.yaml') } };
+  const files = {
+    'api/api.json': { openapi: '3.0.3', paths },
+    'types/a.yaml': 'A: { required: [n], properties: { n: { $ref: "#/N" } } }\nN: { const: 4 }',
+    'types/b.yaml': 'type: [\n',
+  };
+  expect(new Set(await generate(files))).toEqual(new Set(['POST /a {"n":4}']));
+  const { omitted } = await load(files);
+  expect(omitted.map(({ name }) => name)).toEqual(['PUT /a']);
+  expect(omitted[0]?.reason).toMatch(/^it cannot be read: types\/b\.yaml: .* line 2/);
 });
 
 it('sends the addresses that the description or the service gives', async () => {

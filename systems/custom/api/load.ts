@@ -1,12 +1,11 @@
 import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { ApiDescription } from '../../../core/api/description.ts';
 import { readTextFile } from '../../../core/host/text-file.ts';
-import { messageOf } from '../../../core/message-of.ts';
 import { findNearest } from '../../../core/options/nearest.ts';
 import { type ApiDefinition, expandApi } from './definition.ts';
 import { parseExamples } from './examples.ts';
-import type { HttpDescription } from './http-operation.ts';
+import { type HttpDescription, summarizeError } from './http-operation.ts';
 
 export interface LoadedApi extends ApiDefinition {
   /** Absent for Redis, which describes itself. */
@@ -30,22 +29,24 @@ export async function loadApi(
       `expected \`api\` to be an OpenAPI file, a .http file or 'redis', found no file at ${file}`,
     );
   }
-  const key = `${file} ${stats.size} ${stats.ctimeMs}`;
-  const reading = descriptions.get(key) ?? readDescription(file);
+  const key = `${directory} ${file} ${stats.size} ${stats.ctimeMs}`;
+  const reading = descriptions.get(key) ?? readDescription(file, [directory, dirname(file)]);
   descriptions.set(key, reading);
   const http = await reading.catch((error: unknown) => {
-    throw new Error(
-      `${api.description}: ${messageOf(error).split('\n')[0]?.replace(/:$/, '') ?? ''}`,
-    );
+    throw new Error(`${api.description}: ${summarizeError(error)}`);
   });
   assertPatternsMatch(api, http);
   return { ...api, http };
 }
 
-async function readDescription(file: string): Promise<HttpDescription> {
+/** The description may name further files in `directories`. */
+async function readDescription(
+  file: string,
+  directories: readonly string[],
+): Promise<HttpDescription> {
   if (/\.(?:http|rest)$/.test(file)) return parseExamples(readTextFile(file));
   const { readOpenApi } = await import('./openapi.ts');
-  return readOpenApi(file);
+  return readOpenApi(file, directories);
 }
 
 /** A misspelled exclusion would let dtest send what the user has forbidden. */

@@ -1,98 +1,30 @@
-// Reads OpenAPI 2, 3.0 and 3.1. Of `servers`, only the path counts, so that every request goes to a node.
-import { dirname } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { dereference } from '@apidevtools/json-schema-ref-parser';
-import { parse } from 'yaml';
+// Reads OpenAPI 2 and 3. Of `servers`, only the path counts, so that every request goes to a node.
 import type { Field, Shape } from '../../../core/api/description.ts';
-import { containsPath } from '../../../core/host/contains-path.ts';
-import { readTextFile } from '../../../core/host/text-file.ts';
 import { type Json, type JsonObject, isObject, tryParseJson } from '../../../core/json.ts';
-import { messageOf } from '../../../core/message-of.ts';
+import { Documents } from './documents.ts';
 import {
   type HttpDescription,
   type HttpOperation,
+  type Reading,
   type RenderedRequest,
+  UnsupportedRequest,
+  collectOperations,
   describeRoute,
-  fillUrl,
   findCollection,
   placeholder,
+  toList,
   toText,
 } from './http-operation.ts';
-import { SchemaShapes, toList } from './schema-shapes.ts';
+import { formatHeader, formatSegment, listPairs } from './parameter-styles.ts';
+import { SchemaShapes } from './schema-shapes.ts';
 
-const methods = ['get', 'put', 'post', 'patch', 'delete'];
+const methods = ['get', 'query', 'put', 'post', 'patch', 'delete'];
 
-/** Rejects with the place of the first thing that it cannot read. */
-export async function readOpenApi(file: string): Promise<HttpDescription> {
-  const document = await resolveReferences(file);
-  if (!isObject(document.paths) || Object.keys(document.paths).length === 0)
-    throw new Error('expected `paths` with at least one operation, found none');
-  const context = { shapes: new SchemaShapes(), document, base: findBasePath(document) };
-  const operations: HttpOperation[] = [];
-  const omitted: { name: string; reason: string }[] = [];
-  for (const [template, item] of Object.entries(document.paths)) {
-    if (template.startsWith('x-')) continue;
-    if (!template.startsWith('/') || !isObject(item))
-      throw new Error(
-        `paths → ${template}: expected a path that begins with /, with an object of methods`,
-      );
-    for (const method of methods.filter((each) => item[each] !== undefined)) {
-      const route = { method: method.toUpperCase(), template, item };
-      const name = `${route.method} ${template}`;
-      try {
-        operations.push(toOperation(route, item[method], context));
-      } catch (error) {
-        if (error instanceof UnsupportedBody) omitted.push({ name, reason: error.message });
-        else throw new Error(`paths → ${template} → ${method}: ${messageOf(error)}`);
-      }
-    }
-  }
-  return { operations, omitted };
+interface Context {
+  readonly documents: Documents;
+  readonly shapes: SchemaShapes;
+  readonly document: JsonObject;
 }
-
-function parseDocument(text: string): Json {
-  // The parser of YAML is slow for a large JSON file, but names the line of an error.
-  return tryParseJson(text) ?? (parse(text, { merge: true, maxAliasCount: 10_000 }) as Json);
-}
-
-/** Follows references within the file, and to files in its directory. */
-async function resolveReferences(file: string): Promise<JsonObject> {
-  const document = parseDocument(readTextFile(file));
-  const version = isObject(document) ? (document.openapi ?? document.swagger) : undefined;
-  if (!isObject(document) || !/^[23]\b/.test(toText(version))) {
-    throw new Error(
-      'expected `openapi: 3.x` or `swagger: "2.0"` at its top; a file of example requests must end in .http',
-    );
-  }
-  const directory = dirname(file);
-  const local = {
-    order: 1,
-    canRead: true,
-    read({ url }: { readonly url: string }): string {
-      const target = new URL(url, pathToFileURL(file));
-      if (target.protocol === 'file:' && containsPath(directory, fileURLToPath(target)))
-        return JSON.stringify(parseDocument(readTextFile(fileURLToPath(target))));
-      throw new Error(
-        `expected a $ref to a file in ${directory}, got ${url}; copy that file there`,
-      );
-    },
-  };
-  const resolve = { file: false, http: false, local } as const;
-  return dereference<JsonObject>(file, document as object, { resolve });
-}
-
-function findBasePath({ basePath, servers }: JsonObject): string {
-  const [server] = toList(servers).filter(isObject);
-  const variables = isObject(server?.variables) ? server.variables : {};
-  const url = toText(basePath ?? server?.url ?? '').replaceAll(placeholder, (_, name: string) => {
-    const variable = variables[name];
-    return isObject(variable) ? toText(variable.default) : '';
-  });
-  const path = url.replace(/^[^/]*\/\/[^/]*/, '').replace(/\/$/, '');
-  return path.startsWith('/') ? path : '';
-}
-
-class UnsupportedBody extends Error {}
 
 interface Route {
   readonly method: string;
@@ -100,17 +32,62 @@ interface Route {
   readonly item: JsonObject;
 }
 
-interface Context {
-  readonly shapes: SchemaShapes;
-  readonly document: JsonObject;
-  readonly base: string;
+interface Body {
+  readonly type: string;
+  readonly shape: Shape;
+  /** The styles of the fields of a form, by name. */
+  readonly encoding?: Json | undefined;
 }
 
-function toOperation(route: Route, given: Json | undefined, context: Context): HttpOperation {
+/** References may lead to files in `directories`. Throws if no operation can be read. */
+export function readOpenApi(file: string, directories: readonly string[]): HttpDescription {
+  const documents = new Documents(file, directories);
+  const document = documents.root;
+  if (!isObject(document) || !/^[23]\b/.test(toText(document.openapi ?? document.swagger))) {
+    throw new Error(
+      'expected `openapi: 3.x` or `swagger: "2.0"` at its top; a file of example requests must end in .http',
+    );
+  }
+  const paths = documents.follow(document.paths);
+  if (!isObject(paths) || Object.keys(paths).length === 0)
+    throw new Error('expected `paths` with at least one operation, found none');
+  const context = { documents, shapes: new SchemaShapes(documents), document };
+  return collectOperations(
+    Object.entries(paths)
+      .filter(([template]) => !template.startsWith('x-'))
+      .flatMap(([template, item]) => listReadings(template, item, context)),
+  );
+}
+
+function listReadings(template: string, given: Json | undefined, context: Context): Reading[] {
+  const place = `paths → ${template}`;
+  try {
+    const target = context.documents.follow(given);
+    if (!template.startsWith('/') || !isObject(target) || !isObject(given))
+      throw new Error('expected a path that begins with /, with an object of methods');
+    const item = { ...target, ...given };
+    return methods
+      .filter((method) => item[method] !== undefined)
+      .map((method) => ({
+        name: `${method.toUpperCase()} ${template}`,
+        place: `${place} → ${method}`,
+        read: () => toOperation({ method: method.toUpperCase(), template, item }, context),
+      }));
+  } catch (error) {
+    const read = (): never => {
+      throw error;
+    };
+    return [{ name: template, place, read }];
+  }
+}
+
+function toOperation(route: Route, context: Context): HttpOperation {
   const { method, template, item } = route;
+  const { documents, document } = context;
+  const given = documents.follow(item[method.toLowerCase()]);
   if (!isObject(given)) throw new Error(`expected an object, got ${toText(given)}`);
-  const parameters = listParameters(item, given);
-  const inUrl = (place: string): Field => {
+  const parameters = listParameters(item, given, documents);
+  const toRecord = (place: string): Field => {
     const own = parameters.filter((each) => each.in === place);
     const fields = own.map((each) => toField(each, context));
     return { name: place, presence: 'required', shape: { kind: 'record', fields } };
@@ -124,37 +101,75 @@ function toOperation(route: Route, given: Json | undefined, context: Context): H
   const body = findBody(given, parameters, context);
   const fields: Field[] = [
     { name: 'params', presence: 'required', shape: { kind: 'record', fields: path } },
-    inUrl('query'),
-    inUrl('header'),
+    ...['query', 'header'].map(toRecord),
+    ...(parameters.some((each) => each.in === 'cookie') ? [toRecord('cookie')] : []),
     ...(body === undefined
       ? []
       : [{ name: 'body', presence: 'required', shape: body.shape } as const]),
   ];
   const [tag] = toList(given.tags);
+  const base = findBasePath([given, item, document].find(hasServers) ?? document);
   return {
     name: `${method} ${template}`,
     ...describeRoute(method, template),
     ...(typeof tag === 'string' && { group: tag }),
     shape: { kind: 'record', fields },
-    render: (args) => render({ ...route, template: context.base + template }, args, body?.type),
+    render: (args) => render({ ...route, template: base + template }, args, parameters, body),
   };
 }
 
-/** Those of the operation replace those of its path. Optional headers only change how it is served. */
-function listParameters(item: JsonObject, operation: JsonObject): JsonObject[] {
+function hasServers({ servers }: JsonObject): boolean {
+  return toList(servers).length > 0;
+}
+
+/** A scheme and a host, or a host that a port or a top-level domain tells from a relative path. */
+const origin = /^[^/]*\/\/[^/]*|^(?:localhost|[^/]*(?::\d+|\.[a-z]{2,}))(?=\/|$)/i;
+
+function findBasePath({ basePath, servers }: JsonObject): string {
+  const [server] = toList(servers).filter(isObject);
+  const variables = isObject(server?.variables) ? server.variables : {};
+  const url = toText(basePath ?? server?.url ?? '').replaceAll(placeholder, (_, name: string) => {
+    const variable = variables[name];
+    return isObject(variable) ? toText(variable.default) : '';
+  });
+  const segments = url.replace(origin, '').split('/');
+  return segments.flatMap((each) => (/^\.{0,2}$/.test(each) ? [] : `/${each}`)).join('');
+}
+
+/** Those of the operation replace those of its path. Optional headers and cookies only change how it is served. */
+function listParameters(
+  item: JsonObject,
+  operation: JsonObject,
+  documents: Documents,
+): JsonObject[] {
   const byKey = new Map<string, JsonObject>();
-  for (const each of [...toList(item.parameters), ...toList(operation.parameters)]) {
+  for (const given of [item, operation].flatMap((each) =>
+    toList(documents.follow(each.parameters)),
+  )) {
+    const each = documents.follow(given);
     if (!isObject(each) || typeof each.name !== 'string' || typeof each.in !== 'string')
       throw new Error('expected each of its `parameters` to have `name` and `in`');
-    if (each.in !== 'header' || each.required === true) byKey.set(`${each.in} ${each.name}`, each);
+    if (!['header', 'cookie'].includes(each.in) || each.required === true)
+      byKey.set(`${each.in} ${each.name}`, each);
   }
   return [...byKey.values()];
 }
 
-function toField(parameter: JsonObject, { shapes }: Context): Field {
-  const { name, schema = parameter, required, example } = parameter;
-  const described = example !== undefined && isObject(schema) ? { ...schema, example } : schema;
-  return shapes.toField(toText(name), described, required === true);
+function toField(parameter: JsonObject, { shapes, documents }: Context): Field {
+  const { name, required, content } = parameter;
+  const [media = parameter] = Object.values(isObject(content) ? content : {}).filter(isObject);
+  const shape = shapes.toShape(media.schema ?? parameter, listExamples(media, documents));
+  return shapes.toField(toText(name), shape, required === true);
+}
+
+/** Lists the examples of a parameter or a media type. One that has only an `externalValue` is not fetched. */
+function listExamples({ example, examples }: JsonObject, documents: Documents): Json[] {
+  const named = Object.values(isObject(examples) ? examples : {})
+    .map((each) => documents.follow(each))
+    .filter(isObject);
+  return [example, ...named.map(({ value, dataValue }) => dataValue ?? value)].filter(
+    (each) => each !== undefined,
+  );
 }
 
 /** An empty segment or a symbol would lead to another route. */
@@ -173,59 +188,81 @@ function findBody(
   operation: JsonObject,
   parameters: readonly JsonObject[],
   context: Context,
-): { readonly type: string; readonly shape: Shape } | undefined {
-  const { shapes, document } = context;
+): Body | undefined {
+  const { shapes, document, documents } = context;
   const form = parameters.filter((each) => each.in === 'formData');
-  if (form.some(({ type }) => type === 'file')) throw new UnsupportedBody('it uploads a file');
+  if (form.some(({ type }) => type === 'file')) throw new UnsupportedRequest('it uploads a file');
   if (form.length > 0) {
     const fields = form.map((each) => toField(each, context));
-    return { type: formType, shape: { kind: 'record', fields } };
+    const encoding = Object.fromEntries(form.map((each) => [toText(each.name), each]));
+    return { type: formType, shape: { kind: 'record', fields }, encoding };
   }
   const parameter = parameters.find((each) => each.in === 'body');
-  const { requestBody, consumes = document.consumes } = operation;
+  const { consumes = document.consumes } = operation;
+  const requestBody = documents.follow(operation.requestBody);
   const content = isObject(requestBody) && isObject(requestBody.content) ? requestBody.content : {};
   const offered =
     parameter === undefined
       ? Object.keys(content)
       : [...toList(consumes).map(toText), 'application/json'];
   if (offered.length === 0) return undefined;
-  const [type] = bodyTypes.flatMap((pattern) => offered.filter((each) => pattern.test(each)));
-  if (type === undefined) throw new UnsupportedBody('its body is no JSON, form or text');
-  const { schema } = parameter ?? (isObject(content[type]) ? content[type] : {});
-  return {
-    type: type === '*/*' ? 'application/json' : type,
-    shape: shapes.toShape(schema),
-  };
+  const [range] = bodyTypes.flatMap((pattern) => offered.filter((each) => pattern.test(each)));
+  if (range === undefined) throw new UnsupportedRequest('its body is no JSON, form or text');
+  const ofRange = range.startsWith('text/') ? 'text/plain' : 'application/json';
+  const type = range.includes('*') ? ofRange : range;
+  const given = parameter ?? documents.follow(content[range]);
+  const media = isObject(given) ? given : {};
+  // Many descriptions have the text of a JSON document as its example.
+  const examples = listExamples(media, documents).map((each) =>
+    type.includes('json') && typeof each === 'string' && /^\s*[{[]/.test(each)
+      ? (tryParseJson(each) ?? each)
+      : each,
+  );
+  return { type, shape: shapes.toShape(media.schema, examples), encoding: media.encoding };
 }
 
 function render(
   { method, template }: Route,
   args: Json,
-  type: string | undefined,
+  parameters: readonly JsonObject[],
+  body: Body | undefined,
 ): RenderedRequest {
-  const { params, query, header, body } = args as Readonly<Record<string, JsonObject | undefined>>;
-  const search = encodeForm(query);
-  const headers = Object.entries(header ?? {}).map(
-    ([name, value]) => [name, encodeURIComponent(toText(value))] as const,
+  const parts = args as Readonly<Record<string, JsonObject | undefined>>;
+  const find = (place: string, name: string): JsonObject =>
+    parameters.find((each) => each.in === place && each.name === name) ?? {};
+  const listPairsIn = (place: string): string[] =>
+    Object.entries(parts[place] ?? {}).flatMap(([name, value]) =>
+      listPairs(name, value, find(place, name)),
+    );
+  const path = template.replaceAll(placeholder, (_, name: string) =>
+    formatSegment(name, parts.params?.[name], find('path', name)),
   );
-  const encode = (): string => {
-    if (type?.startsWith(formType) === true) return encodeForm(body);
-    return type?.includes('json') === true ? JSON.stringify(body) : toText(body);
-  };
+  const search = listPairsIn('query').join('&');
+  const cookie = listPairsIn('cookie').join('; ');
+  const headers = Object.entries(parts.header ?? {}).map(
+    ([name, value]) => [name, formatHeader(value, find('header', name))] as const,
+  );
   return {
     method,
-    path: fillUrl(template, (name) => params?.[name]) + (search === '' ? '' : `?${search}`),
-    body: type === undefined ? undefined : encode(),
+    path: search === '' ? path : `${path}?${search}`,
+    body: body && encodeBody(parts.body, body),
     headers: {
       ...Object.fromEntries(headers),
-      ...(type !== undefined && { 'content-type': type }),
+      ...(cookie !== '' && { cookie }),
+      ...(body !== undefined && { 'content-type': body.type }),
     },
   };
 }
 
-function encodeForm(fields: JsonObject = {}): string {
-  const pairs = Object.entries(fields).flatMap(([name, value]) =>
-    (Array.isArray(value) ? toList(value) : [value]).map((each) => [name, toText(each)]),
-  );
-  return new URLSearchParams(pairs).toString();
+function encodeBody(value: Json | undefined, { type, encoding }: Body): string {
+  if (type.includes('json')) return JSON.stringify(value);
+  if (!type.startsWith(formType) || !isObject(value)) return toText(value);
+  const pairs = Object.entries(value).flatMap(([name, part]) => {
+    const style = isObject(encoding) ? encoding[name] : undefined;
+    // Unless the description gives it a style, an object in a form is JSON.
+    const hasStyle = isObject(style) && (style.style ?? style.explode) !== undefined;
+    const field = isObject(part) && !hasStyle ? toText(part) : part;
+    return listPairs(name, field, isObject(style) ? style : {});
+  });
+  return pairs.join('&');
 }

@@ -8,8 +8,7 @@ import type {
   Shape,
 } from '../../../core/api/description.ts';
 import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
-import { toText } from './http-operation.ts';
-import { toList } from './schema-shapes.ts';
+import { toList, toText } from './http-operation.ts';
 
 /** Commands of these categories can reach other machines and files, or run code. */
 const unsafeCategories = ['@admin', '@dangerous', '@scripting'];
