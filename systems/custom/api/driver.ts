@@ -12,7 +12,7 @@ import { createDeadline } from '../deadline.ts';
 import type { Directory } from '../directory.ts';
 import { formatError } from '../outcomes.ts';
 import { type HttpDescription, type RenderedRequest, toText } from './http-operation.ts';
-import { type LoadedApi, selectOperations } from './load.ts';
+import { type LoadedApi, requireHeaders, selectOperations } from './load.ts';
 import { describeCommands, listWords } from './redis-commands.ts';
 
 /** `clientHeaders` apply unless the API has its own. */
@@ -27,7 +27,10 @@ export function createApiDriver(
   return {
     ignored,
     describe: async (connection) =>
-      selectOperations(http ?? (await describeCommands(connection)), api),
+      selectOperations(
+        http === undefined ? await describeCommands(connection) : requireHeaders(http, headers),
+        api,
+      ),
     connect,
     format,
   };

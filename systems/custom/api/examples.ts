@@ -1,149 +1,177 @@
-// Reads example requests in the format of the HTTP clients of VS Code and JetBrains. A request may also
-// have its body on its first line. Each example is an operation, whose values dtest varies.
-import type { Field, Shape } from '../../../core/api/description.ts';
+// Turns the example requests of a `.http` file into operations, whose values dtest varies.
+import { dirname, resolve } from 'node:path';
+import type { Field, Leaf, Shape } from '../../../core/api/description.ts';
+import { containsPath } from '../../../core/host/contains-path.ts';
+import { readTextFile } from '../../../core/host/text-file.ts';
 import { type Json, type JsonObject, isObject, tryParseJson } from '../../../core/json.ts';
-import { discoverInHeaders, discoverSecrets } from '../../../core/secrets/discover.ts';
-import { discoverOutsideValue } from '../../../core/secrets/origins.ts';
-import { maskSecrets } from '../../../core/secrets/mask.ts';
-import { isSecretName } from '../../../core/secrets/positions.ts';
+import { discoverInHeaders } from '../../../core/secrets/discover.ts';
+import { type Example, findTarget, parseHttpFile } from './http-file.ts';
 import {
   type HttpDescription,
   type HttpOperation,
+  type Reading,
+  UnsupportedRequest,
+  collectOperations,
   describeRoute,
+  encodeComponent,
   fillUrl,
   findCollection,
   placeholder,
   toList,
   toText,
 } from './http-operation.ts';
+import { type Variables, secretMark } from './http-variables.ts';
 
-interface Example {
-  readonly line: number;
-  readonly method: string;
-  readonly target: string;
-  readonly headers: Record<string, string>;
-  readonly body: string[];
-  /** The secret values of the file, by the marks that stand for them until a request is sent. */
-  readonly secrets: ReadonlyMap<string, string>;
+interface Context {
+  readonly file: string;
+  readonly directories: readonly string[];
+  readonly examples: readonly Example[];
+  readonly variables: Variables;
 }
 
-const requestLine = /^(GET|PUT|POST|PATCH|DELETE)\s+(\S+)(?:\s+HTTP\/[\d.]+$)?\s*(.*)$/;
-const secretMark = /<[\w.-]+>/g;
-/** A scheme and a host, or a variable that stands for them. */
-const origin = /^(?:https?:\/\/[^/]*|\{[^/]*\})(?=\/)/;
+const sentMethods = ['GET', 'QUERY', 'PUT', 'POST', 'PATCH', 'DELETE'];
+/** A number or a UUID as a segment of a path. A number at the beginning, or after `api`, is a version. */
+const literalIdentifier =
+  /(?<=^[^?]+\/)(?<!\/api\/)(?:\d+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(?=[/?]|$)/gi;
+/** The text that stands for a placeholder outside quotes in JSON. */
+const barePlaceholder = /^\{\{([\w.~*-]+)\}\}$/;
+const anyName: Leaf = { kind: 'leaf', type: 'name' };
 
-/** Throws with the line of the first thing that it cannot read. */
-export function parseExamples(text: string): HttpDescription {
-  const examples = splitExamples(text);
-  if (examples.length === 0)
+/** A body may come from a file in `directories`. Throws if no request can be read. */
+export function readExamples(file: string, directories: readonly string[]): HttpDescription {
+  const context = { file, directories, ...parseHttpFile(readTextFile(file)) };
+  if (context.examples.length === 0)
     throw new Error('expected requests such as PUT /items/{name} {"size": 1}, found none');
   const counts = new Map<string, number>();
-  const operations = examples.map((example) => {
-    const name = `${example.method} ${example.target}`;
-    counts.set(name, (counts.get(name) ?? 0) + 1);
-    return toOperation(
-      example,
-      counts.get(name) === 1 ? name : `${name} #${counts.get(name) ?? 0}`,
-    );
+  const readings = context.examples.map((example): Reading => {
+    const { line, method, url } = example;
+    const target = findTarget(url);
+    const route = target === undefined ? `the request in line ${line}` : `${method} ${target}`;
+    const count = (counts.get(route) ?? 0) + 1;
+    counts.set(route, count);
+    const name = count === 1 ? route : `${route} #${count}`;
+    return { name, place: `line ${line}`, read: () => toOperation(example, name, context) };
   });
-  return { operations, omitted: [] };
+  return collectOperations(readings);
 }
 
-function splitExamples(text: string): Example[] {
-  const variables = new Map<string, string>();
-  const secrets = new Map<string, string>();
-  const examples: Example[] = [];
-  let part: 'none' | 'headers' | 'body' = 'none';
-  for (const [at, raw] of text.split(/\r?\n/).entries()) {
-    // A variable without a value is a placeholder.
-    const line = raw
-      .replaceAll(
-        /\{\{\s*\$?([\w.-]+)\s*\}\}/g,
-        (_, name: string) => variables.get(name) ?? `{${name}}`,
-      )
-      .trim();
-    const [, method, url = '', inline = ''] = requestLine.exec(line) ?? [];
-    const [, variable, value = ''] = /^@([\w.-]+)\s*=\s*(.*)$/.exec(line) ?? [];
-    const [, header, content = ''] = /^([\w-]+):\s*(.*)$/.exec(line) ?? [];
-    const current = examples.at(-1);
-    if (method !== undefined) {
-      const target = url.replace(origin, '');
-      if (!target.startsWith('/'))
-        throw new Error(`line ${at + 1}: expected a path that begins with /, got ${url}`);
-      examples.push({ line: at + 1, method, target, headers: {}, body: [inline], secrets });
-      part = inline === '' ? 'headers' : 'body';
-    } else if (line.startsWith('###')) part = 'none';
-    else if (line === '') part = part === 'none' ? part : 'body';
-    else if (/^(?:#|\/\/)/.test(line)) continue;
-    else if (variable !== undefined) variables.set(variable, hideSecret(variable, value, secrets));
-    else if (part === 'body' && !line.startsWith('< ')) current?.body.push(line);
-    else if (part === 'headers' && header !== undefined && current !== undefined) {
-      if (!/^(?:host|content-length)$/i.test(header))
-        current.headers[header.toLowerCase()] = content;
-    } else {
-      throw new Error(
-        `line ${at + 1}: expected a request such as GET /items, a header, or a body after an empty line, got ${line.slice(0, 60)}`,
-      );
-    }
-  }
-  return examples;
-}
-
-/** Returns a mark in place of a secret, because the names and arguments of operations are saved as they are. */
-function hideSecret(name: string, value: string, secrets: Map<string, string>): string {
-  // A part of a request is no value, and its secrets have their marks already.
-  if (/[{\s]|^\d*$|^https?:/.test(value) || secrets.keys().some((mark) => value.includes(mark)))
-    return value;
-  discoverSecrets({ [name]: value });
-  if (!discoverOutsideValue(value) && !(isSecretName(name) && maskSecrets(value) !== value))
-    return value;
-  const mark = `<${name}${secrets.has(`<${name}>`) ? secrets.size : ''}>`;
-  secrets.set(mark, value);
-  return mark;
-}
-
-function toOperation(example: Example, name: string): HttpOperation {
-  const { line, method, target, secrets } = example;
-  const reveal = (text: string, spell: (value: string) => string = String): string =>
-    text.replaceAll(secretMark, (mark) => spell(secrets.get(mark) ?? mark));
-  const headers = Object.fromEntries(
-    Object.entries(example.headers).map(([header, value]) => [header, reveal(value)]),
-  );
-  discoverInHeaders(headers);
-  const text = example.body.join('\n').trim();
-  const json = tryParseJson(text);
-  if (json === undefined && /^(?:\{\s*"|\[\s*[{"])/.test(text))
-    throw new Error(
-      `line ${line}: expected its body to be JSON, with each {placeholder} in quotes`,
-    );
-  const names = new Set(
-    [...`${target} ${text}`.matchAll(placeholder)].map(([, each = '']) => each),
-  );
-  const variables = [...names].map((each): Field => ({
-    name: each,
-    presence: 'required',
-    shape: { kind: 'leaf', type: 'name' },
-    context: findCollection(target, each),
-  }));
+function toOperation(example: Example, name: string, context: Context): HttpOperation {
+  const { method = '', url, problem } = example;
+  const { variables } = context;
+  if (problem !== undefined) throw new Error(problem);
+  if (!sentMethods.includes(method)) throw new UnsupportedRequest(`dtest sends no ${method}`);
+  const target = findTarget(url);
+  if (target === undefined) throw new Error('expected a URL, or a path that begins with /');
+  const { headers, openHeaders } = readHeaders(example, variables);
+  const text = readBody(example, context);
+  const { json, numbers } = parseBody(text);
+  // An identifier from the author's database names nothing here.
+  const literals: Record<string, string> = {};
+  const template = target.replaceAll(literalIdentifier, (value, at: number) => {
+    literals[`id${at}`] = value;
+    return `{id${at}}`;
+  });
+  const names = new Set(listPlaceholders([template, text, ...Object.values(headers)].join(' ')));
+  const placeholders = [...names].map((each): Field => {
+    const literal = literals[each];
+    const usual: Leaf = numbers.has(each) ? { kind: 'leaf', type: 'integer' } : anyName;
+    return {
+      name: each,
+      presence: 'required',
+      shape:
+        literal === undefined
+          ? (variables.generated.get(each) ?? usual)
+          : { ...anyName, examples: [literal] },
+      context: findCollection(template, each) ?? findSourceCollection(each, context),
+    };
+  });
   const fields: Field[] = [
-    { name: 'params', presence: 'required', shape: { kind: 'record', fields: variables } },
+    { name: 'params', presence: 'required', shape: { kind: 'record', fields: placeholders } },
     { name: 'body', presence: 'required', shape: toShape(json ?? text) },
   ];
   return {
     name,
-    ...describeRoute(method, target),
+    ...describeRoute(method, template),
     shape: { kind: 'record', fields: text === '' ? fields.slice(0, 1) : fields },
+    openHeaders,
     render(args) {
       const { params, body } = args as { readonly params: JsonObject; readonly body?: Json };
       const filled = body === undefined ? undefined : fillBody(body, params);
       const encoded =
         json === undefined
-          ? reveal(toText(filled))
-          : reveal(JSON.stringify(filled), (value) => JSON.stringify(value).slice(1, -1));
-      const path = fillUrl(reveal(target), (each) => params[each]);
-      return { method, path, headers, body: body === undefined ? undefined : encoded };
+          ? variables.reveal(toText(filled))
+          : variables.reveal(JSON.stringify(filled), (value) => JSON.stringify(value).slice(1, -1));
+      const path = fillUrl(variables.reveal(template), (each) => params[each] ?? literals[each]);
+      return {
+        method,
+        path: path.replaceAll(/[^!-~]+/g, encodeComponent),
+        headers: fillBody(headers, params) as Record<string, string>,
+        body: body === undefined ? undefined : encoded,
+      };
     },
   };
+}
+
+function listPlaceholders(text: string): string[] {
+  return [...text.matchAll(placeholder)].map(([, name = '']) => name);
+}
+
+/** Returns the collection of the request whose answer a placeholder stands for. */
+function findSourceCollection(name: string, { examples, variables }: Context): string | undefined {
+  const source = variables.sources.get(name);
+  const { url } = examples.find(({ label }) => label !== undefined && label === source) ?? {};
+  const { path } = describeRoute('', findTarget(url ?? '') ?? '');
+  return path.findLast((segment) => !segment.includes('{}'));
+}
+
+/** dtest invents no credential, so a header whose variable has no value is left to `api.headers`. */
+function readHeaders(
+  example: Example,
+  variables: Variables,
+): { readonly headers: Record<string, string>; readonly openHeaders: readonly string[] } {
+  const { open = [], known = [] } = Object.groupBy(Object.entries(example.headers), ([, value]) =>
+    listPlaceholders(value).every((each) => variables.generated.has(each)) ? 'known' : 'open',
+  );
+  const headers = Object.fromEntries(known.map(([name, value]) => [name, variables.reveal(value)]));
+  discoverInHeaders(headers);
+  return { headers, openHeaders: open.map(([name]) => name) };
+}
+
+function readBody({ line, headers, body }: Example, context: Context): string {
+  const { file, directories, variables } = context;
+  const type = headers['content-type'] ?? '';
+  if (/^multipart\//i.test(type)) throw new UnsupportedRequest('its body is no JSON, form or text');
+  if (headers['x-request-type'] !== undefined) throw new UnsupportedRequest('it is GraphQL');
+  const lines = body.map((each) => {
+    const [, name] = /^<(?:@\w*)?\s+(\S.*)$/.exec(each) ?? [];
+    if (name === undefined) return each;
+    const path = resolve(dirname(file), name);
+    if (!directories.some((directory) => containsPath(directory, path)))
+      throw new Error(`expected the file of its body in ${directories[0] ?? ''}; copy it there`);
+    return variables.expand(readTextFile(path), line);
+  });
+  const text = lines.join('\n').trim();
+  return type.includes('x-www-form-urlencoded')
+    ? text.replaceAll(/\s*\n\s*/g, '').replaceAll(/\s*([=&])\s*/g, '$1')
+    : text;
+}
+
+/** `numbers` has the placeholders that are outside quotes. */
+function parseBody(text: string): {
+  readonly json: Json | undefined;
+  readonly numbers: Set<string>;
+} {
+  const numbers = new Set<string>();
+  if (!/^(?:\{\s*["}]|\[)/.test(text)) return { json: tryParseJson(text), numbers };
+  const quoted = text.replaceAll(/"(?:[^"\\]|\\.)*"|\{([\w.~*-]+)\}/g, (whole, name?: string) => {
+    if (name === undefined) return whole;
+    numbers.add(name);
+    return `"{${whole}}"`;
+  });
+  const json = tryParseJson(quoted);
+  if (json === undefined && /^(?:\{\s*"|\[\s*[{"])/.test(text))
+    throw new Error('expected its body to be JSON');
+  return { json, numbers };
 }
 
 function toShape(value: Json): Shape {
@@ -173,8 +201,11 @@ function isFixed(value: Json): boolean {
 }
 
 function fillBody(value: Json | undefined, params: JsonObject): Json {
-  if (typeof value === 'string')
+  if (typeof value === 'string') {
+    const [, bare] = barePlaceholder.exec(value) ?? [];
+    if (bare !== undefined) return params[bare] ?? null;
     return value.replaceAll(placeholder, (whole, name: string) => toText(params[name] ?? whole));
+  }
   if (Array.isArray(value)) return toList(value).map((each) => fillBody(each, params));
   if (!isObject(value)) return value ?? null;
   return Object.fromEntries(

@@ -12,6 +12,8 @@ export interface RenderedRequest {
 }
 
 export interface HttpOperation extends ApiOperation {
+  /** The headers that it needs, and for which its description has no value, in lowercase. */
+  readonly openHeaders?: readonly string[];
   render(args: Json): RenderedRequest;
 }
 

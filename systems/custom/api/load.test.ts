@@ -8,7 +8,7 @@ import { listUnsentFields } from '../../../whole-api/judge/coverage.ts';
 import { RequestSource } from '../../../whole-api/requests/requests.ts';
 import { forgetSecrets, maskSecrets } from '../../../core/secrets/mask.ts';
 import type { ApiDefinition } from './definition.ts';
-import { loadApi } from './load.ts';
+import { loadApi, requireHeaders } from './load.ts';
 
 const root = createSuiteDirectory();
 
@@ -233,6 +233,74 @@ it('varies the values of examples', async () => {
   expect(sent.join()).toContain('"size":0');
 });
 
+const postJson = 'POST http://localhost:80/a\nContent-Type: application/json\n\n';
+
+it.for([
+  ['http://localhost:80/a', 'GET /a'],
+  ['get localhost:80/a?q=x é HTTP/1.1', 'GET /a?q=x%20%C3%A9'],
+  ['GET {{unknown}}/a\n  /b\n  ?page=1\n  &size=5\nAccept: */*', 'GET /a/b?page=1&size=5'],
+  ['GET {{base}}/a?q={{%q}}\n@base = {{host}}/v1\n@host = a.test\n@q = x&y', 'GET /v1/a?q=x%26y'],
+  ['GET /a\n\n> {%\nGET /b\n@c = 1\n%}\n<> saved.json\n>> out.json', 'GET /a'],
+  ['< {% throw 1 %}\n< ./before.js\nGET /a\n\n> after.js', 'GET /a'],
+  [`${postJson}{"n": null}\n\n> {% client.global.set("id", 1); %}`, 'POST /a {"n":null}'],
+  [`${postJson}{"n": {{$randomInt 1 9}}}`, 'POST /a {"n":1}'],
+  [`${postJson}{"n": "{{$guid}}"}`, 'POST /a {"n":"00000000-0000-4000-8000-000000000001"}'],
+  [`@n = 7\n${postJson}< ./body.json`, 'POST /a {"n":7}'],
+  ['PUT /a\nContent-Type: application/x-www-form-urlencoded\n\nb=1\n&c = 2', 'PUT /a b=1&c=2'],
+  ['POST /sql\n\nDELETE FROM notes', 'POST /sql DELETE FROM notes'],
+] as const)('reads %j as the editors do', async ([text, expected]) => {
+  onTestFinished(forgetSecrets);
+  const files = { 'api.HTTP': text, 'body.json': '{"n": {{n}}}' };
+  const { operations, omitted } = await load(files);
+  expect([operations.length, omitted]).toEqual([1, []]);
+  const [operation] = operations;
+  const read = () => `GET ${operation!.render({ params: {} }).path}`;
+  expect(operation!.isRead ? [read()] : await generate(files)).toContain(expected);
+  if (operation!.isRead) expect(JSON.stringify(operation!.shape)).not.toContain('body');
+});
+
+it.for([
+  'PATCH /books/{{add.response.body.$.id}} {"lent": true}',
+  '@book = {{add.response.body.id}}\nPATCH /books/{{book}} {"lent": true}',
+  'PATCH /books/17 {"lent": true}',
+  'PATCH /loans {"of": "{{add.response.body.$.id}}"}',
+])('takes the identifier of %j from an earlier answer', async (request) => {
+  const text = `# @name add\nPOST /books {"title": "Rivers"}\n###\n${request}`;
+  const sent = await generate({ 'api.http': text }, { id: 'generated-1' });
+  const patches = sent.filter((each) => each.startsWith('PATCH'));
+  expect(patches.filter((each) => each.includes('from')).length).toBeGreaterThan(
+    patches.length / 2,
+  );
+});
+
+it('leaves out by name the requests that it cannot read or send', async () => {
+  const sections = [
+    'GET /a',
+    'HEAD /a',
+    'curl.exe -u user:secret /b',
+    'POST /c {"broken": }',
+    'POST /d\n{"early": 1}',
+    'POST /e\n\n< ../outside.json',
+  ];
+  const { operations, omitted } = await load({ 'api.http': sections.join('\n###\n') });
+  expect(operations.map(({ name }) => name)).toEqual(['GET /a']);
+  const names = ['HEAD /a', 'the request in line 5', 'POST /c', 'POST /d', 'POST /e'];
+  expect(omitted.map(({ name }) => name)).toEqual(names);
+  expect(JSON.stringify(omitted)).not.toContain('secret');
+});
+
+it('a header whose variable has no value must come from `api.headers`', async () => {
+  const description = await load({ 'api.http': 'GET /a\nAuthorization: Bearer {{token}}' });
+  expect(description.operations[0]?.render({ params: {} }).headers).toEqual({});
+  expect(requireHeaders(description, { Authorization: 'Bearer 1' })).toEqual(description);
+  expect(requireHeaders(description)).toEqual({
+    operations: [],
+    omitted: [
+      { name: 'GET /a', reason: 'its header authorization has no value; set it in `api.headers`' },
+    ],
+  });
+});
+
 it.for<[Record<string, unknown>, RegExp]>([
   [{ 'api.yaml': 'openapi: 3.0.0\npaths: [\n' }, /^api\.yaml: .* at line 3/],
   [{ 'api.json': { paths: {} } }, /expected `openapi: 3\.x`/],
@@ -243,7 +311,7 @@ it.for<[Record<string, unknown>, RegExp]>([
   [describeBody({ $ref: '#/components/Missing' }), /#\/components\/Missing/],
   [describeBody({ $ref: 'http://127.0.0.1:1/job.json' }), /expected a \$ref to a file in/],
   [describeBody({ $ref: '../job.json' }), /expected a \$ref to a file in/],
-  [{ 'api.http': 'GET /a\n###\nFETCH /b' }, /^api\.http: line 3: expected a request/],
+  [{ 'api.http': '# Notes\n\nFETCH /b' }, /^api\.http: line 3: expected a request/],
 ])('names the place of a mistake (%#)', async ([files, message]) => {
   await expect(load(files)).rejects.toThrow(message);
 });

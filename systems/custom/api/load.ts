@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ApiDescription } from '../../../core/api/description.ts';
-import { readTextFile } from '../../../core/host/text-file.ts';
 import { findNearest } from '../../../core/options/nearest.ts';
+import type { HttpHeaders } from '../clients/http-headers.ts';
 import { type ApiDefinition, expandApi } from './definition.ts';
-import { parseExamples } from './examples.ts';
+import { readExamples } from './examples.ts';
 import { type HttpDescription, summarizeError } from './http-operation.ts';
 
 export interface LoadedApi extends ApiDefinition {
@@ -44,7 +44,7 @@ async function readDescription(
   file: string,
   directories: readonly string[],
 ): Promise<HttpDescription> {
-  if (/\.(?:http|rest)$/.test(file)) return parseExamples(readTextFile(file));
+  if (/\.(?:http|rest)$/i.test(file)) return readExamples(file, directories);
   const { readOpenApi } = await import('./openapi.ts');
   return readOpenApi(file, directories);
 }
@@ -68,6 +68,26 @@ function matches(patterns: readonly string[] | undefined, name: string): boolean
       .map((part) => RegExp.escape(part))
       .join('.*');
   return patterns?.some((each) => new RegExp(`^${toSource(each)}$`, 'i').test(name)) === true;
+}
+
+/** Leaves out the operations that need a header which `headers` lacks. A function may return any. */
+export function requireHeaders(
+  description: HttpDescription,
+  headers: HttpHeaders = {},
+): HttpDescription {
+  if (typeof headers === 'function') return description;
+  const given = Object.keys(headers).map((name) => name.toLowerCase());
+  const omitted = description.operations.flatMap(({ name, openHeaders = [] }) => {
+    const missing = openHeaders.find((each) => !given.includes(each));
+    if (missing === undefined) return [];
+    return { name, reason: `its header ${missing} has no value; set it in \`api.headers\`` };
+  });
+  return {
+    operations: description.operations.filter((one) =>
+      omitted.every(({ name }) => name !== one.name),
+    ),
+    omitted: [...description.omitted, ...omitted],
+  };
 }
 
 /** Applies `reads` and `without`. */

@@ -7,7 +7,7 @@ import { toList } from './http-operation.ts';
 import { SchemaParts } from './schema-parts.ts';
 
 /** Values that no pool has. Times lie far ahead, so that nothing expires. */
-const formatted: Readonly<Record<string, readonly Json[]>> = {
+export const formatted: Readonly<Record<string, readonly Json[]>> = {
   'date-time': ['2100-01-01T00:00:00Z', '2100-06-01T12:30:00Z'],
   date: ['2100-01-01', '2100-06-01'],
   uuid: ['00000000-0000-4000-8000-000000000001', '00000000-0000-4000-8000-000000000002'],
