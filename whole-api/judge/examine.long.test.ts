@@ -68,6 +68,13 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     expect(saved.results.reason).toMatch(/later answer of POST \/tickets .*: number is/);
   });
 
+  it('finds a service that only answers with errors after a restart', async () => {
+    const { run: saved } = await findFailure('broken', 'kill:all');
+    expect(saved.results.reason).toMatch(
+      /^a restart changed .*: the status was \d+, and became 503/,
+    );
+  });
+
   it('finds a request that a crash tears', async () => {
     const { run: saved } = await findFailure('torn', 'ambush:kill');
     expect(saved.results.reason).toMatch(/^a crash within POST \/tickets .* left neither/);

@@ -1,10 +1,19 @@
 import { afterEach, expect, it } from 'vitest';
 import { forgetSecrets, maskSecrets } from '../../../core/secrets/mask.ts';
-import { resolveHeaders } from './http-headers.ts';
+import { mergeHeaders, resolveHeaders } from './http-headers.ts';
 
 afterEach(forgetSecrets);
 
 const request = { method: 'PUT', url: 'http://127.0.0.1/kv/7', body: 'x9Kq2Zw7Lp4M', args: {} };
+
+it('merged headers have those of both, whether they are fixed or computed', () => {
+  const others = { 'x-tenant': 'a', accept: 'text/plain' };
+  const preferred = { accept: 'text/csv' };
+  for (const each of [others, () => others]) {
+    const merged = resolveHeaders(mergeHeaders(each, preferred), request);
+    expect(merged).toEqual({ 'x-tenant': 'a', accept: 'text/csv' });
+  }
+});
 
 it('a renewed token is masked, also after many signatures', () => {
   let count = 0;
