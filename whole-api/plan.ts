@@ -15,6 +15,8 @@ import { apiOps } from '../core/api/description.ts';
 const faultMs = 400;
 /** A crash needs a run with the same beginning for comparison, which is cheapest without other faults. */
 const crashShare = 1 / 3;
+/** A campaign begins with plain restarts, which find more and are conclusive on more services. */
+const firstCrashSeed = 3;
 
 export const planner: Planner = {
   adaptSystem,
@@ -58,7 +60,8 @@ function chooseFaults(request: FaultRequest): NemesisChoice[] {
   );
   if (!isSwarm) return wanted === 'default' ? others : [...others, ...crashes];
   const rng = rngOf(seed, 'api faults');
-  const isCrashSeed = crashes.length > 0 && (others.length === 0 || rng.float() < crashShare);
+  const isDrawn = seed >= firstCrashSeed && rng.float() < crashShare;
+  const isCrashSeed = crashes.length > 0 && (others.length === 0 || isDrawn);
   return isCrashSeed ? [rng.pick(crashes)] : others;
 }
 

@@ -22,6 +22,8 @@ export interface Reproduction {
   readonly requests: readonly string[];
   /** The entry of `api` that declares the behavior intended. */
   readonly declaration: string;
+  /** The kinds of milder faults that did not cause it, such as `stop`. Absent if there is none. */
+  readonly survived?: readonly string[];
 }
 
 /**

@@ -48,7 +48,9 @@ function readFields(details: JsonObject, groups: ExampleGroups, summary: string)
   const { rule, declaration, script, advice, worstKind } = details;
   const site = readSite(details.witness);
   if (isString(rule) && isString(declaration) && isObject(script)) {
-    const reproduction = { requests: filterItems(details.requests, isString), declaration };
+    const requests = filterItems(details.requests, isString);
+    const survived = filterItems(details.survived, isString);
+    const reproduction = { requests, declaration, ...(survived.length > 0 && { survived }) };
     return { kind: 'script', rule, site, reproduction, script };
   }
   if (details.isCustom === true || isString(rule))

@@ -34,6 +34,7 @@ export function explainReproduction({
   };
 }
 
-export function adviseDeclaration({ declaration }: Reproduction): string {
-  return `If this is intended, add to \`api\`: ${declaration}`;
+export function adviseDeclaration({ declaration, survived }: Reproduction): string {
+  if (survived === undefined) return `If this is intended, add to \`api\`: ${declaration}`;
+  return `The answer survives ${survived.join(' and ')}. If the service promises no more, pass --nemesis ${survived.join(',')}`;
 }

@@ -1,5 +1,5 @@
 // Examines the reads whose answers differed across a fault or on a replica. Such a difference is a
-// violation if it recurs on new processes, needs a write, and is absent if a pause replaces the fault.
+// violation if it recurs on new processes, needs a write, lasts, and is absent if a pause replaces the fault.
 import { isWithin } from '../observations/answers.ts';
 import { type CompareStep, type Step, listWrites } from '../../core/api/script.ts';
 import type { Difference, ObservedDifference, Transcript } from '../observations/transcript.ts';
@@ -8,6 +8,7 @@ import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './f
 import {
   keepEssential,
   keepRelated,
+  listMilderFaults,
   listStepsBefore,
   removeOrphans,
   shrinkSteps,
@@ -18,6 +19,8 @@ export interface ReadExamination {
   readonly findings: readonly Finding[];
   /** The differences that neither recurred nor were explained. */
   readonly unexplained: readonly ObservedDifference[];
+  /** The differences that went away by themselves, but later than the run had waited. */
+  readonly transient: readonly ObservedDifference[];
 }
 
 /** Each costs a search of dozens of runs. */
@@ -39,6 +42,7 @@ export async function examineReads(
 ): Promise<ReadExamination> {
   const findings: Finding[] = [];
   const unexplained: ObservedDifference[] = [];
+  const transient: ObservedDifference[] = [];
   /** The differences that need no further search, wherever they appear. */
   const settled: ObservedDifference[] = [];
   const isOpen = (one: ObservedDifference): boolean =>
@@ -61,6 +65,7 @@ export async function examineReads(
       const [found, wanted] = recurred;
       const result = await confirm(found, wanted, controls);
       if (result === 'unexplained') unexplained.push(wanted);
+      else if (result === 'transient') transient.push(wanted);
       else if (typeof result === 'object') findings.push(result);
       // Time may explain a difference in one round, and a bug may cause the same one in the next.
       if (result !== 'timed') settled.push(wanted);
@@ -68,7 +73,7 @@ export async function examineReads(
     }
     unexplained.push(...open);
   }
-  return { findings, unexplained };
+  return { findings, unexplained, transient };
 }
 
 function isAlike(one: ObservedDifference, other: ObservedDifference): boolean {
@@ -207,29 +212,58 @@ function measureChange({ field, before, after }: Difference): number {
   return field.startsWith('(') ? NaN : toNumber(after) - toNumber(before);
 }
 
+/** A pause has the effect of a `timed` difference too, and a `transient` one goes away by itself. */
+type Refutation = 'timed' | 'transient' | 'unexplained';
+
 /**
- * Shrinks a case that has recurred, and checks the result. Shrinking may turn it into noise, so the case itself
- * is the fallback. Resolves with `process` if it needs no write, and with `timed` if a pause has the same effect.
+ * Shrinks a case that has recurred, and checks the result, with the mildest fault first. Shrinking may turn it
+ * into noise, so the case itself is the fallback. Resolves with `process` if it needs no write.
  */
 async function confirm(
   found: Case,
   wanted: ObservedDifference,
   controls: Controls,
-): Promise<Finding | 'process' | 'timed' | 'unexplained'> {
+): Promise<Finding | Refutation | 'process'> {
   const shrunk = await shrinkCase(found, wanted, controls);
   if (listWrites(shrunk.prefix).length === 0) return 'process';
-  let result: 'timed' | 'unexplained' = 'unexplained';
-  for (const each of [shrunk, found]) {
-    const transcript = await controls.run([...each.prefix, each.last], each);
-    const seen = transcript?.differences.find((other) => isSame(wanted, other));
-    if (transcript === undefined || seen === undefined) continue;
-    const durationMs = transcript.durationsMs.get(each.last.id) ?? 0;
+  const survived: string[] = [];
+  for (const fault of wanted.across === 'fault'
+    ? listMilderFaults(shrunk.prefix, shrunk.last)
+    : []) {
+    const milder = { ...shrunk, last: { ...shrunk.last, fault } };
     controls.problem = undefined;
-    const left = await removeExplained([seen], { ...each, durationMs }, controls);
-    if (left.length === 0) result = 'timed';
-    else if (!controls.hasProblem()) return describe(transcript, seen);
+    const result = await checkCase(milder, wanted, controls);
+    if (typeof result === 'object') return { ...result, survived };
+    if (!controls.hasProblem()) survived.push(fault.kind);
   }
-  return result;
+  const ofShrunk = await checkCase(shrunk, wanted, controls);
+  if (typeof ofShrunk === 'object') return { ...ofShrunk, survived };
+  const ofFound = await checkCase(found, wanted, controls);
+  return ofFound === 'unexplained' ? ofShrunk : ofFound;
+}
+
+async function checkCase(
+  each: Case,
+  wanted: ObservedDifference,
+  controls: Controls,
+): Promise<Finding | Refutation> {
+  const steps = [...each.prefix, each.last];
+  const transcript = await controls.run(steps, each);
+  const seen = transcript?.differences.find((other) => isSame(wanted, other));
+  if (transcript === undefined || seen === undefined) return 'unexplained';
+  const durationMs = transcript.durationsMs.get(each.last.id) ?? 0;
+  controls.problem = undefined;
+  const left = await removeExplained([seen], { ...each, durationMs }, controls);
+  if (left.length === 0) return 'timed';
+  if (controls.hasProblem()) return 'unexplained';
+  const later = await controls.run(steps, { ...each, settleMs: controls.lastingMs });
+  if (later === undefined) return 'unexplained';
+  // The object may have expired meanwhile, which does not restore its value.
+  const lasts = later.differences.some(
+    ({ read, field }) =>
+      read.id === seen.read.id && (isWithin(seen.field, field) || isWithin(field, seen.field)),
+  );
+  return lasts ? describe(transcript, seen) : 'transient';
 }
 
 async function shrinkCase(
@@ -277,12 +311,14 @@ function describe(transcript: Transcript, seen: ObservedDifference): Finding {
     seen,
     isReplica ? `is % on ${writer}, but % on ${other}` : 'was %, and became %',
   );
+  const operation = listWrites(steps).at(-1)?.operation ?? '';
   return {
     summary: `${isReplica ? 'replicas differ in' : `${nameFault(steps)} changed`} the answer of ${request}: ${change}`,
-    operation: listWrites(steps).at(-1)?.operation ?? '',
+    operation,
     field,
     steps,
     requests: [...narrator.listSteps(), request],
-    declaration: declareIntended(read.operation, field),
+    // Without the read, no other loss would show in it either.
+    declaration: declareIntended(isWhole(field) ? operation : read.operation, field),
   };
 }

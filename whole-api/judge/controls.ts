@@ -12,8 +12,13 @@ export interface ControlOptions extends Pick<ApiScript, 'settleMs'> {
   readonly seedOffset?: number;
 }
 
+/** How long a service gets to restore a value in the background, unless `--settle` says otherwise. */
+const catchUpMs = { virtual: 180_000, real: 30_000 };
+
 export class Controls {
   readonly isSimulated: boolean;
+  /** How long a difference must last to be reported. */
+  readonly lastingMs: number;
   /** What the run and the user have excluded from every comparison. */
   readonly masks: Masks;
   /** Why the latest control that could not finish did not. */
@@ -23,6 +28,8 @@ export class Controls {
 
   constructor(context: JudgeContext, { survey, probes }: Transcript) {
     this.isSimulated = worldTraits[context.plan.world].isDeterministic;
+    this.lastingMs =
+      context.plan.checkerOptions?.settleMs ?? catchUpMs[this.isSimulated ? 'virtual' : 'real'];
     this.masks = {
       processes: [survey.restart, survey.replica],
       ignored: context.system.driver.api?.ignored ?? [],

@@ -37,12 +37,30 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     const { requests = [], declaration = '' } = saved.results.causes?.[0]?.reproduction ?? {};
     expect(requests).toEqual([
       expect.stringMatching(/^POST \/tickets .*"urgent":true/),
-      '(n1 killed)',
+      '(n1 stopped)',
       expect.stringMatching(/^GET \/tickets/),
     ]);
     expect(declaration).toMatch(/^ignore: \['GET \/tickets\S* urgent'\]$/);
     const system = defineTickets(['flag'], { ignore: ['urgent'] });
     expect((await simulate(system, 'kill:all', saved.plan.seed)).valid).toBe('valid');
+  });
+
+  it('names the mildest fault that causes a loss, and keeps the read', async () => {
+    const { run: saved } = await findFailure('lazy', 'power:all');
+    expect(saved.results.reason).toMatch(/^a kill changed the answer of GET \/tickets/);
+    expect(saved.results.causes?.[0]?.reproduction).toMatchObject({
+      survived: ['stop'],
+      declaration: "without: ['POST /tickets']",
+    });
+    expect((await simulate(defineTickets(['lazy']), 'stop:all')).valid).toBe('valid');
+  });
+
+  it('passes a value that returns by itself, and mentions it', async () => {
+    const { run: saved } = await simulate(defineTickets(['slow']), 'kill:all');
+    expect(saved.results.valid).toBe('valid');
+    expect(saved.results.verdict.summary).toContain(
+      'GET /tickets differed, but returned by itself',
+    );
   });
 
   it('reports a difference to its campaign before it has confirmed it', async () => {

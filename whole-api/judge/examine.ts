@@ -21,6 +21,7 @@ import { examineTwin, hasLaterRequest } from './twin.ts';
 import type { JudgeContext, Judgment } from '../../runner/procedure.ts';
 import {
   type ApiExecution,
+  type ObservedDifference,
   type Scope,
   type Transcript,
   hasTranscript,
@@ -75,7 +76,7 @@ async function examine(
   const isGenerated = scope !== undefined;
   const [first] = transcript.differences;
   if (first !== undefined) controls.suspect(describeDifference(first.read.operation, first.field));
-  const { findings, unexplained } = await examineReads(transcript, controls);
+  const { findings, unexplained, transient } = await examineReads(transcript, controls);
   if (findings.length > 0) return { verdict: createViolation(findings, controls), record: [] };
   if (outage !== undefined)
     return { verdict: { checker, valid: 'unknown', summary: outage }, record: [] };
@@ -86,7 +87,7 @@ async function examine(
     return { verdict: createViolation([ofCrash], controls), record: [] };
   // A crash may or may not have applied its request, so no twin can be built for that run.
   const hasTwin = hasLaterRequest(transcript) && crash === undefined && problem === undefined;
-  const ofTwin = hasTwin ? await examineTwin(transcript, controls) : undefined;
+  const ofTwin = hasTwin ? await examineTwin(transcript, controls, transient) : undefined;
   if (ofTwin?.kind === 'finding')
     return { verdict: createViolation([ofTwin.finding], controls), record: [] };
 
@@ -107,7 +108,13 @@ async function examine(
     const summary = `${subject} could not be compared${why}`;
     return { verdict: { checker, valid: 'unknown', summary }, record };
   }
-  return { verdict: summarizePass(transcript, scope), record };
+  return { verdict: mentionTransient(summarizePass(transcript, scope), transient), record };
+}
+
+function mentionTransient(verdict: Verdict, [seen]: readonly ObservedDifference[]): Verdict {
+  if (seen === undefined || verdict.valid !== 'valid') return verdict;
+  const note = `${describeDifference(seen.read.operation, seen.field)}, but returned by itself`;
+  return { ...verdict, summary: `${verdict.summary}; ${note}` };
 }
 
 /** A run that has ended early gets no control runs, which would delay its end by minutes. */
@@ -166,7 +173,7 @@ function summarizePass(transcript: Transcript, scope: Scope | undefined): Verdic
 
 function createViolation(findings: readonly Finding[], controls: Controls): Verdict {
   const parts = findings.map((finding): Verdict => {
-    const { summary, steps, requests, declaration } = finding;
+    const { summary, steps, requests, declaration, survived = [] } = finding;
     const script = JSON.parse(JSON.stringify(controls.toScript(steps))) as JsonObject;
     return attachEvidence(
       { checker, valid: 'invalid', summary },
@@ -174,7 +181,7 @@ function createViolation(findings: readonly Finding[], controls: Controls): Verd
         kind: 'script',
         rule: nameRule(finding),
         site: { anomaly: 'changed answer' },
-        reproduction: { requests, declaration },
+        reproduction: { requests, declaration, ...(survived.length > 0 && { survived }) },
         script,
       },
     );

@@ -30,6 +30,8 @@ export interface Finding {
   readonly requests: readonly string[];
   /** The line of `api` that declares it intended. */
   readonly declaration: string;
+  /** The kinds of milder faults that did not cause it. */
+  readonly survived?: readonly string[];
 }
 
 /** A shorter pause only lets the nodes finish their work. */
@@ -109,9 +111,8 @@ export function nameFault(steps: readonly Step[]): string {
   const { kind }: Partial<ScriptedFault> =
     steps.flatMap((step) => getFault(step) ?? []).at(-1) ?? {};
   if (kind === 'power') return 'a power loss';
-  return kind === 'kill' || kind === 'stop' || kind === 'restart'
-    ? 'a restart'
-    : `the fault ${kind ?? ''}`;
+  if (kind === 'kill') return 'a kill';
+  return kind === 'stop' || kind === 'restart' ? 'a restart' : `the fault ${kind ?? ''}`;
 }
 
 /** The same mistake shows in many reads and after many faults, so neither is a part of its name. */

@@ -1,9 +1,12 @@
 // Simplifies and shrinks the steps that lead to a difference.
 import { isAccepted } from '../../core/api/description.ts';
 import {
+  type CompareStep,
   type PauseStep,
+  type ScriptedFault,
   type ScriptedRequest,
   type Step,
+  getFault,
   listWrites,
 } from '../../core/api/script.ts';
 import { type Transcript, listReferences } from '../observations/transcript.ts';
@@ -31,6 +34,16 @@ export function keepEssential(steps: readonly Step[], transcript: Transcript): S
 /** Returns a pause that lasts as long as a step did. */
 export function toPause({ id }: Step, { durationsMs }: Transcript, factor = 1): PauseStep {
   return { kind: 'pause', id, durationMs: Math.ceil(factor * (durationsMs.get(id) ?? 0)) };
+}
+
+/** A service may promise to survive each of these faults, and then also survives those before it. */
+const restartsByHarm = ['stop', 'kill', 'power'];
+
+/** Lists milder forms of the fault of the last step, the mildest first, if it is the only fault. */
+export function listMilderFaults(prefix: readonly Step[], { fault }: CompareStep): ScriptedFault[] {
+  if (fault === undefined || prefix.some((step) => getFault(step) !== undefined)) return [];
+  const rank = Math.max(0, restartsByHarm.indexOf(fault.kind));
+  return restartsByHarm.slice(0, rank).map((kind) => ({ ...fault, kind }));
 }
 
 export interface StepSearch {

@@ -19,7 +19,7 @@ import type {
 import type { Difference, ObservedDifference, Transcript } from '../observations/transcript.ts';
 import { statusField } from '../observations/transcript.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
-import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
+import { getRestartTimeoutMs, worldTraits } from '../../core/cluster/world-traits.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
 import type { RunContext } from '../../runner/run-context.ts';
 import { Requester } from './requester.ts';
@@ -253,6 +253,7 @@ export class Sequence implements Disposable {
         node,
         masks: { ...masks, processes },
         countsAs: 'fault',
+        waitsFor: (each) => this.#isWorthWaiting(each),
       });
       report(found, 'fault', [first, node]);
       // The replicas would show the same difference again.
@@ -268,6 +269,16 @@ export class Sequence implements Disposable {
         [writer, node],
       );
     }
+  }
+
+  /** Real time is expensive, and a field that has outlasted one wait is examined anyway. */
+  #isWorthWaiting({ read, field }: ReadDifference): boolean {
+    return (
+      worldTraits[this.#run.test.plan.world].hasVirtualTime ||
+      !this.#differences.some(
+        (other) => other.read.operation === read.operation && other.field === field,
+      )
+    );
   }
 
   /** Lists everything that has changed, also if it is known as noise. */
@@ -397,7 +408,7 @@ interface ConvergeOptions {
   readonly writer?: Node;
   readonly masks: Masks;
   /** Whether a difference is worth waiting for. Default: any is. */
-  readonly waitsFor?: (difference: Difference) => boolean;
+  readonly waitsFor?: (difference: ReadDifference) => boolean;
   /** The comparison to which the reads belong. Absent in a survey. */
   readonly countsAs?: 'fault' | 'replica';
 }

@@ -1,5 +1,5 @@
 """A service of tickets with planted bugs: tickets.py ADDRESS DIRECTORY BUG [PORT_TO_DIAL]"""
-import json, os, random, socket, socketserver, sys, time, uuid
+import json, os, random, signal, socket, socketserver, sys, time, uuid
 from http.server import BaseHTTPRequestHandler
 
 address, directory, bug, *dialed = sys.argv[1:]
@@ -7,6 +7,7 @@ path = os.path.join(directory, "state")
 state = json.load(open(path)) if os.path.exists(path) else {"tickets": {}, "issued": 0}
 tickets, started = state["tickets"], time.time()
 is_broken = bug == "broken" and len(tickets) > 0
+caught_up = started + 60 if bug == "slow" and len(tickets) > 0 else 0
 if bug == "counter":
     state["issued"] = len(tickets)
 if bug == "flag":
@@ -25,6 +26,11 @@ def save():
     os.close(descriptor)
 
 
+def save_and_exit(*_):
+    save()
+    os._exit(0)
+
+
 def dial():
     """The test counts the connections to its listener."""
     try:
@@ -39,6 +45,8 @@ def handle(method, parts, body):
     if parts == ["draw"]:
         return {"id": random.choice([*tickets] or [None])}
     if (method, parts) == ("GET", ["tickets"]):
+        if time.time() < caught_up:
+            return []
         return random.sample([*tickets.values()], len(tickets))
     if (method, parts) == ("POST", ["tickets"]):
         if dialed:
@@ -51,7 +59,8 @@ def handle(method, parts, body):
         if bug == "torn":
             save()
         tickets[key]["title"] = body["title"]
-        save()
+        if bug != "lazy":
+            save()
         return {"id": key, "number": state["issued"]}
     ticket = tickets.get(parts[1])
     if ticket and method == "DELETE":
@@ -75,6 +84,8 @@ class Handler(BaseHTTPRequestHandler):
     do_GET = do_POST = do_DELETE = respond
 
 
+if bug == "lazy":
+    signal.signal(signal.SIGTERM, save_and_exit)
 socketserver.ThreadingTCPServer.allow_reuse_address = True
 socketserver.ThreadingTCPServer.daemon_threads = True
 host, port = address.split(":")
