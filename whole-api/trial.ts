@@ -10,8 +10,6 @@ import type { Trial, TrialResult } from '../runner/procedure.ts';
 import { countWrites } from './judge/coverage.ts';
 import { getCompleteTranscript } from './observations/transcript.ts';
 
-const maxRefusals = 3;
-
 export const trial: Trial = {
   did: 'send generated requests',
   doing: 'sending generated requests',
@@ -36,12 +34,12 @@ function assess(execution: Execution): TrialResult {
     .sort((one, other) => other.exchanges.length - one.exchanges.length);
   const result = accepted === 0 ? 'wrong' : 'good';
   if (refused.length === 0) return { came, result };
-  const exchanges = refused.slice(0, maxRefusals).flatMap((each) =>
+  const exchanges = refused.flatMap((each) =>
     each.exchanges.slice(-1).map(({ text, answers: [answer] }): RawExchange => ({
       request: maskExternalText(shorten(text, 200)),
       response: maskExternalText(shorten(`${answer?.status} ${JSON.stringify(answer?.body)}`, 200)),
     })),
   );
-  const next = `${refused[0]?.operation}${refused.length > 1 ? ` and ${count(refused.length - 1)} more` : ''} refused every request; an \`example\` in the description, or \`api.headers\`, may help`;
+  const next = `${refused[0]?.operation}${refused.length > 1 ? ` and ${count(refused.length - 1)} more` : ''} refused every request; \`api.headers\`, or a .http file of accepted requests in \`api.examples\`, may help`;
   return { came, result, exchanges, next };
 }

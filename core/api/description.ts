@@ -121,6 +121,8 @@ export interface ApiConnectOptions {
 export interface ApiDriver {
   /** The fields that the user has declared to differ by design, each as `FIELD` or `OPERATION FIELD`. */
   readonly ignored: readonly string[];
+  /** Present if a node serves the description. No other request can be sent before `describe` has asked for it. */
+  readonly descriptionRequest?: ApiRequest;
   /** Asks the node only if the service describes itself. */
   describe(connection: ApiConnection): Promise<ApiDescription>;
   connect(node: Node, options: ApiConnectOptions): ApiConnection;

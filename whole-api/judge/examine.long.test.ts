@@ -45,6 +45,16 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     expect((await simulate(system, 'kill:all', saved.plan.seed)).valid).toBe('valid');
   });
 
+  it('takes the description from the node, and the values from examples', async () => {
+    const api = { description: 'GET /openapi.json', examples: join(directory, 'tickets.http') };
+    const { run: saved } = await simulate(defineTickets(['flag'], api), 'kill:all');
+    expect(saved.results.reason).toContain('urgent was true, and became false');
+    const missing = defineTickets(['none'], { description: 'GET /tickets/spec' });
+    await expect(simulate(missing, 'kill:all')).rejects.toMatchObject({
+      cause: { message: expect.stringContaining('from GET /tickets/spec, got status 404') },
+    });
+  });
+
   it('names the mildest fault that causes a loss, and keeps the read', async () => {
     const { run: saved } = await findFailure('lazy', 'power:all');
     expect(saved.results.reason).toMatch(/^a kill changed the answer of GET \/tickets/);

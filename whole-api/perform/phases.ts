@@ -25,11 +25,12 @@ export async function perform(run: Recording): Promise<ApiExecution> {
   let problem: string | undefined;
   try {
     if (script === undefined) {
-      const description = await driver.describe(sequence.requester.connect(sequence.getWriter()));
+      const description = await sequence.describe();
       const rounds = new Rounds(run, sequence, description.operations);
       scope = { ...description, focus: rounds.listFocus() };
       await rounds.perform();
     }
+    if (script !== undefined && driver.descriptionRequest !== undefined) await sequence.describe();
     if (script !== undefined) await sequence.waitUntilServing();
     for (const step of script?.steps ?? []) {
       if (!earlyStop.signal.aborted) await sequence.perform(step);

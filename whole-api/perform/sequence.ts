@@ -2,6 +2,7 @@
 import { type Masks, isMasked, learnNoise, listDifferences } from '../observations/answers.ts';
 import {
   type ApiAnswer,
+  type ApiDescription,
   type ApiDriver,
   isAccepted,
   isUnavailable,
@@ -47,7 +48,7 @@ type ReadDifference = Difference & { readonly read: ScriptedRequest };
 export class Sequence implements Disposable {
   readonly requester: Requester;
   readonly #run: RunContext;
-  readonly #ignored: readonly string[];
+  readonly #driver: ApiDriver;
   readonly #nodes: readonly Node[];
   readonly #steps: Step[] = [];
   readonly #durationsMs = new Map<number, number>();
@@ -65,7 +66,7 @@ export class Sequence implements Disposable {
     const { system, plan } = run.test;
     this.requester = new Requester(run, driver);
     this.#run = run;
-    this.#ignored = driver.ignored;
+    this.#driver = driver;
     this.#nodes = listClientNodes(system, run.cluster.nodes);
     this.#survey = plan.script?.survey ?? { restart: noState, replica: noState };
     this.#probes = plan.script?.probes ?? [];
@@ -100,6 +101,16 @@ export class Sequence implements Disposable {
       problem,
       outage: this.#outage,
     };
+  }
+
+  /** A service may need longer than a request's timeout to build its description for the first time. */
+  async describe(): Promise<ApiDescription> {
+    const { descriptionRequest } = this.#driver;
+    const outage = await this.#findOutage(
+      descriptionRequest === undefined ? [] : [{ ...descriptionRequest, id: 0 }],
+    );
+    if (outage !== undefined) throw new ClusterFailure(outage);
+    return this.#driver.describe(this.requester.connect(this.getWriter()));
   }
 
   /** Rejects with `ClusterFailure` if no further step is possible. */
@@ -159,10 +170,10 @@ export class Sequence implements Disposable {
   }
 
   /** Waits for the probes, and describes one that still gets a 5xx status. Rejects if one gets no answer at all. */
-  async #findOutage(): Promise<string | undefined> {
+  async #findOutage(probes = this.#probes): Promise<string | undefined> {
     const { plan, system } = this.#run.test;
     const timeoutMs = getRestartTimeoutMs(plan.world, system.traits);
-    const failing = await this.#waitForAnswers(this.#probes, timeoutMs);
+    const failing = await this.#waitForAnswers(probes, timeoutMs);
     const [first] = failing.keys();
     if (first === undefined || this.#isOver()) return undefined;
     const outage = `${this.getWriter().id} did not serve ${first.operation} within ${timeoutMs / 1000} s`;
@@ -328,7 +339,7 @@ export class Sequence implements Disposable {
         answers: this.requester.exchanges.get(id)?.answers ?? [],
       })),
     );
-    const masks = { noises: [noise], ignored: this.#ignored };
+    const masks = { noises: [noise], ignored: this.#driver.ignored };
     for (const { operation } of reads)
       if (isMasked(operation, masks)) this.#unstable.add(operation);
     return { readings, masks };

@@ -42,6 +42,8 @@ def dial():
 def handle(method, parts, body):
     if parts == ["status"]:
         return {"uptime": time.time() - started, "process": str(started)}
+    if parts == ["openapi.json"]:
+        return {"openapi": "3.1.0", "paths": {"/tickets": {"get": {}, "post": {}}}}
     if parts == ["draw"]:
         return {"id": random.choice([*tickets] or [None])}
     if (method, parts) == ("GET", ["tickets"]):

@@ -5,8 +5,10 @@ import { arrayOf, isString, shape } from '../shapes.ts';
 
 /** The API of a service, with what its description does not say. */
 export interface ApiDefinition {
-  /** An OpenAPI file, a `.http` file of example requests, or `redis`. */
+  /** An OpenAPI file, a request for one such as `GET /openapi.json`, a `.http` file of example requests, or `redis`. */
   readonly description: string;
+  /** A `.http` file. Each of its requests replaces the described operation that has its route. */
+  readonly examples?: string;
   /** Further operations that change nothing, such as `POST /search`. `*` stands for any text. */
   readonly reads?: readonly string[];
   /** Operations that are never sent, such as `POST /admin/*`. */
@@ -20,16 +22,21 @@ export interface ApiDefinition {
 const lists = ['reads', 'without', 'ignore'];
 
 export const apiShape = shape(
-  "a file such as './openapi.json', 'redis', or an object with such a `description` and the lists `reads`, `without` and `ignore`",
+  "a file such as './openapi.json', 'redis', or an object with such a `description`, a file of `examples`, and the lists `reads`, `without` and `ignore`",
   isString,
   (value) =>
     isObject(value) &&
     isString(value.description) &&
+    isString(value.examples ?? '') &&
     lists.every((name) => arrayOf(isString)(value[name] ?? [])),
 );
 
 export function expandApi(api: string | ApiDefinition): ApiDefinition {
   if (typeof api === 'string') return { description: api };
-  assertKnown(Object.keys(api), ['description', ...lists, 'headers'], 'fields of `api`');
+  assertKnown(
+    Object.keys(api),
+    ['description', 'examples', ...lists, 'headers'],
+    'fields of `api`',
+  );
   return api;
 }

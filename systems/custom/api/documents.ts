@@ -17,9 +17,9 @@ export class Documents {
   readonly #files = new Map<object, string>();
   readonly #names = new Map<Json, string>();
 
-  /** References may lead to files in `directories`. */
-  constructor(file: string, directories: readonly string[]) {
-    this.root = parseDocument(file);
+  /** References may lead to files in `directories`. A description that a node has served comes as `text`. */
+  constructor(file: string, directories: readonly string[], text = readTextFile(file)) {
+    this.root = parseDocument(text);
     this.#rootFile = file;
     this.#directories = directories;
     this.#contents.set(file, this.root);
@@ -41,10 +41,14 @@ export class Documents {
   find(reference: string, owner: JsonObject): Json {
     const url = new URL(reference, pathToFileURL(this.#files.get(owner) ?? this.#rootFile));
     const file = url.protocol === 'file:' && url.host === '' ? fileURLToPath(url) : undefined;
-    const [directory = ''] = this.#directories;
-    if (file === undefined || !this.#directories.some((each) => containsPath(each, file)))
+    const isAllowed = (path: string): boolean =>
+      path === this.#rootFile || this.#directories.some((each) => containsPath(each, path));
+    const [directory] = this.#directories;
+    if (file === undefined || !isAllowed(file))
       throw new Error(
-        `expected a $ref to a file in ${directory}, got ${reference}; copy that file there`,
+        directory === undefined
+          ? `expected a $ref within the served description, got ${reference}; save both as files`
+          : `expected a $ref to a file in ${directory}, got ${reference}; copy that file there`,
       );
     let target: Json | undefined = this.#read(file);
     if (!/^(?:#\/|$)/.test(url.hash))
@@ -71,7 +75,7 @@ export class Documents {
   #read(file: string): Json {
     const content = this.#contents.getOrInsertComputed(file, () => {
       try {
-        return this.#register(parseDocument(file), file);
+        return this.#register(parseDocument(readTextFile(file)), file);
       } catch (error) {
         return new Error(`${relative(this.#directories[0] ?? '', file)}: ${messageOf(error)}`);
       }
@@ -92,8 +96,7 @@ function hasKey(value: Json | undefined, key: string): boolean {
   return typeof value === 'object' && value !== null && Object.hasOwn(value, key);
 }
 
-function parseDocument(file: string): Json {
-  const text = readTextFile(file);
+function parseDocument(text: string): Json {
   // The parser of YAML is slow for a large JSON file, but names the line of an error.
   return tryParseJson(text) ?? (parse(text, { merge: true, maxAliasCount: 10_000 }) as Json);
 }

@@ -1,5 +1,11 @@
 // Sends the requests of the workload `api`, always to a node of the cluster.
-import type { ApiAnswer, ApiDriver, ApiRequest } from '../../../core/api/description.ts';
+import {
+  type ApiAnswer,
+  type ApiDescription,
+  type ApiDriver,
+  type ApiRequest,
+  isAccepted,
+} from '../../../core/api/description.ts';
 import { tryParseExactJson } from '../../../core/exact-json.ts';
 import type { Json } from '../../../core/json.ts';
 import type { RespReply } from '../../../core/wire/resp-reply.ts';
@@ -11,7 +17,12 @@ import { createRespConnections } from '../clients/text-transports.ts';
 import { createDeadline } from '../deadline.ts';
 import type { Directory } from '../directory.ts';
 import { formatError } from '../outcomes.ts';
-import { type HttpDescription, type RenderedRequest, toText } from './http-operation.ts';
+import {
+  type HttpDescription,
+  type HttpOperation,
+  type RenderedRequest,
+  toText,
+} from './http-operation.ts';
 import { type LoadedApi, requireHeaders, selectOperations } from './load.ts';
 import { describeCommands, listWords } from './redis-commands.ts';
 
@@ -21,31 +32,50 @@ export function createApiDriver(
   directory: Directory,
   clientHeaders: HttpHeaders | undefined,
 ): ApiDriver {
-  const { http, ignore: ignored = [], headers = clientHeaders } = api;
-  const { connect, format } =
-    http === undefined ? createRedisClient(directory) : createHttpClient(http, directory, headers);
+  const { http, served, ignore: ignored = [], headers = clientHeaders } = api;
+  if (http === undefined && served === undefined) {
+    return {
+      ignored,
+      describe: async (connection) => selectOperations(await describeCommands(connection), api),
+      ...createRedisClient(directory),
+    };
+  }
+  const routes = new Map<string, Route>();
+  const request = { operation: `${api.description} (the description)`, args: null };
+  if (served !== undefined) {
+    const rendered = { method: 'GET', path: served.path, body: undefined, headers: {} };
+    routes.set(request.operation, { render: () => rendered });
+  }
+  const adopt = (description: HttpDescription): ApiDescription => {
+    for (const operation of description.operations) routes.set(operation.name, operation);
+    return selectOperations(requireHeaders(description, headers), api);
+  };
+  const known = http && adopt(http);
   return {
     ignored,
-    describe: async (connection) =>
-      selectOperations(
-        http === undefined ? await describeCommands(connection) : requireHeaders(http, headers),
-        api,
-      ),
-    connect,
-    format,
+    ...(served && { descriptionRequest: request }),
+    async describe(connection) {
+      if (served === undefined) return known as ApiDescription;
+      const answer = await connection.send(request);
+      if (isAccepted(answer)) return adopt(await served.read(toText(answer.body)));
+      throw new Error(
+        `expected an OpenAPI description from ${api.description}, got status ${answer.status}; check the path and \`api.headers\``,
+      );
+    },
+    ...createHttpClient(routes, directory, headers),
   };
 }
 
 type Client = Pick<ApiDriver, 'connect' | 'format'>;
+type Route = Pick<HttpOperation, 'render'>;
 
 function createHttpClient(
-  { operations }: HttpDescription,
+  routes: ReadonlyMap<string, Route>,
   directory: Directory,
   common: HttpHeaders | undefined,
 ): Client {
-  const byName = new Map(operations.map((operation) => [operation.name, operation]));
   const render = ({ operation, args }: ApiRequest): RenderedRequest => {
-    const rendered = byName.get(operation)?.render(args);
+    const rendered = routes.get(operation)?.render(args);
     if (rendered !== undefined) return rendered;
     throw new Error(`expected the description to have the saved operation ${operation}`);
   };

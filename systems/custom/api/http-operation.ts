@@ -12,6 +12,9 @@ export interface RenderedRequest {
 }
 
 export interface HttpOperation extends ApiOperation {
+  readonly method: string;
+  /** The segments of its server's URL, which precede `path`. */
+  readonly basePath?: readonly string[];
   /** The headers that it needs, and for which its description has no value, in lowercase. */
   readonly openHeaders?: readonly string[];
   render(args: Json): RenderedRequest;
@@ -62,10 +65,10 @@ export const placeholder = /\{([\w.~*-]+)\}/g;
 export function describeRoute(
   method: string,
   template: string,
-): Pick<ApiOperation, 'path' | 'group' | 'isRead'> {
+): Pick<HttpOperation, 'method' | 'path' | 'group' | 'isRead'> {
   const path = splitPath(template).map((segment) => segment.replaceAll(placeholder, '{}'));
   const group = path.find((segment) => !/^(?:api|v\d.*|\{\})$/.test(segment)) ?? '';
-  return { path, group, isRead: method === 'GET' || method === 'QUERY' };
+  return { method, path, group, isRead: method === 'GET' || method === 'QUERY' };
 }
 
 /** Returns the segment of a URL template before a parameter, which usually names a collection. */
@@ -74,7 +77,7 @@ export function findCollection(template: string, parameter: string): string | un
   return segments[segments.findIndex((segment) => segment.includes(`{${parameter}}`)) - 1];
 }
 
-function splitPath(template: string): string[] {
+export function splitPath(template: string): string[] {
   const [path = ''] = template.split('?');
   return path.split('/').filter((segment) => segment !== '');
 }

@@ -334,3 +334,31 @@ it('sends the secret variables of examples, and keeps them out of names and argu
   );
   expect(maskSecrets('o"pen!')).toBe('***');
 });
+
+it('an example replaces the most specific operation with its route, and joins its group', async () => {
+  const post = (tag: string) => ({ post: { tags: [tag] }, get: {} });
+  const paths = { '/{kind}/{id}': post('any'), '/zones/{id}': post('dns'), '/zones': post('dns') };
+  const { operations } = await load(
+    {
+      'api.json': { openapi: '3.0.3', servers: [{ url: '/v1' }], paths },
+      'api.http': 'POST /v1/zones/a.test. {"ttl": 1}\nPUT /v1/keys {"size": 1}',
+    },
+    { examples: 'api.http' },
+  );
+  expect(operations.flatMap(({ isRead, name, group }) => (isRead ? [] : [[name, group]]))).toEqual([
+    ['POST /{kind}/{id}', 'any'],
+    ['POST /zones', 'dns'],
+    ['POST /v1/zones/a.test.', 'dns'],
+    ['PUT /v1/keys', 'keys'],
+  ]);
+});
+
+it('a served description may refer to itself, but to no file', async () => {
+  const file = join(root, 'job.json');
+  writeFileSync(file, '{"type": "string"}');
+  const { served } = await loadApi('GET /openapi.json', root);
+  const read = ($ref: string) =>
+    served!.read(JSON.stringify(describeBody({ $ref }, { job: { type: 'string' } })['api.json']));
+  expect((await read('#/job')).operations).toHaveLength(1);
+  await expect(read(file)).rejects.toThrow('expected a $ref within the served description');
+});

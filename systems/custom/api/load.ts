@@ -6,10 +6,18 @@ import type { HttpHeaders } from '../clients/http-headers.ts';
 import { type ApiDefinition, expandApi } from './definition.ts';
 import { readExamples } from './examples.ts';
 import { type HttpDescription, summarizeError } from './http-operation.ts';
+import { addExamples } from './combine.ts';
 
 export interface LoadedApi extends ApiDefinition {
-  /** Absent for Redis, which describes itself. */
+  /** Absent for Redis, which describes itself, and if a node serves the description. */
   readonly http?: HttpDescription;
+  readonly served?: ServedDescription;
+}
+
+export interface ServedDescription {
+  readonly path: string;
+  /** Reads the body of the answer. Rejects with the place of a mistake. */
+  read(text: string): Promise<HttpDescription>;
 }
 
 /** Each simulated run loads its system again. */
@@ -21,32 +29,59 @@ export async function loadApi(
   directory: string,
 ): Promise<LoadedApi> {
   const api = expandApi(given);
-  if (api.description === 'redis') return api;
-  const file = resolve(directory, api.description);
+  const { description } = api;
+  if (description === 'redis' && api.examples !== undefined)
+    throw new Error("expected no `api.examples` for 'redis', because they are HTTP requests");
+  if (description === 'redis') return api;
+  const examples = api.examples === undefined ? undefined : await readFile(api.examples, directory);
+  const complete = (described: HttpDescription): HttpDescription => {
+    const http = examples === undefined ? described : addExamples(described, examples);
+    assertPatternsMatch(api, http);
+    return http;
+  };
+  const [, path] = /^GET (\/\S*)$/.exec(description) ?? [];
+  if (path === undefined) return { ...api, http: complete(await readFile(description, directory)) };
+  // It comes from the program under test, so it may name no file of this machine.
+  const read = async (text: string): Promise<HttpDescription> =>
+    complete(await withName(description, readDocuments(resolve('/served'), [], text)));
+  return { ...api, served: { path, read } };
+}
+
+function readFile(name: string, directory: string): Promise<HttpDescription> {
+  const file = resolve(directory, name);
   const stats = statSync(file, { throwIfNoEntry: false });
   if (stats?.isFile() !== true) {
     throw new Error(
-      `expected \`api\` to be an OpenAPI file, a .http file or 'redis', found no file at ${file}`,
+      `expected \`api\` to be an OpenAPI file, a .http file, a request such as 'GET /openapi.json', or 'redis', found no file at ${file}`,
     );
   }
   const key = `${directory} ${file} ${stats.size} ${stats.ctimeMs}`;
-  const reading = descriptions.get(key) ?? readDescription(file, [directory, dirname(file)]);
-  descriptions.set(key, reading);
-  const http = await reading.catch((error: unknown) => {
-    throw new Error(`${api.description}: ${summarizeError(error)}`);
-  });
-  assertPatternsMatch(api, http);
-  return { ...api, http };
+  const directories = [directory, dirname(file)];
+  const reading = descriptions.getOrInsertComputed(key, async () =>
+    /\.(?:http|rest)$/i.test(file)
+      ? readExamples(file, directories)
+      : readDocuments(file, directories),
+  );
+  return withName(name, reading);
 }
 
 /** The description may name further files in `directories`. */
-async function readDescription(
+async function readDocuments(
   file: string,
   directories: readonly string[],
+  text?: string,
 ): Promise<HttpDescription> {
-  if (/\.(?:http|rest)$/i.test(file)) return readExamples(file, directories);
-  const { readOpenApi } = await import('./openapi.ts');
-  return readOpenApi(file, directories);
+  const [{ Documents }, { readOpenApi }] = await Promise.all([
+    import('./documents.ts'),
+    import('./openapi.ts'),
+  ]);
+  return readOpenApi(new Documents(file, directories, text));
+}
+
+function withName(name: string, reading: Promise<HttpDescription>): Promise<HttpDescription> {
+  return reading.catch((error: unknown) => {
+    throw new Error(`${name}: ${summarizeError(error)}`);
+  });
 }
 
 /** A misspelled exclusion would let dtest send what the user has forbidden. */

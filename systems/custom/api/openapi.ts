@@ -1,7 +1,7 @@
 // Reads OpenAPI 2 and 3. Of `servers`, only the path counts, so that every request goes to a node.
 import type { Field, Shape } from '../../../core/api/description.ts';
 import { type Json, type JsonObject, isObject, tryParseJson } from '../../../core/json.ts';
-import { Documents } from './documents.ts';
+import type { Documents } from './documents.ts';
 import {
   type HttpDescription,
   type HttpOperation,
@@ -12,6 +12,7 @@ import {
   describeRoute,
   findCollection,
   placeholder,
+  splitPath,
   toList,
   toText,
 } from './http-operation.ts';
@@ -39,9 +40,8 @@ interface Body {
   readonly encoding?: Json | undefined;
 }
 
-/** References may lead to files in `directories`. Throws if no operation can be read. */
-export function readOpenApi(file: string, directories: readonly string[]): HttpDescription {
-  const documents = new Documents(file, directories);
+/** Throws if no operation can be read. */
+export function readOpenApi(documents: Documents): HttpDescription {
   const document = documents.root;
   if (!isObject(document) || !/^[23]\b/.test(toText(document.openapi ?? document.swagger))) {
     throw new Error(
@@ -112,6 +112,7 @@ function toOperation(route: Route, context: Context): HttpOperation {
   return {
     name: `${method} ${template}`,
     ...describeRoute(method, template),
+    basePath: splitPath(base),
     ...(typeof tag === 'string' && { group: tag }),
     shape: { kind: 'record', fields },
     render: (args) => render({ ...route, template: base + template }, args, parameters, body),
