@@ -128,4 +128,6 @@ export interface ApiDriver {
   connect(node: Node, options: ApiConnectOptions): ApiConnection;
   /** Returns a request as a user would write it. */
   format(request: ApiRequest): string;
+  /** Returns the words of a command that sends a request to `NODE`, without the headers of all requests. */
+  toCommand(request: ApiRequest): string[];
 }

@@ -20,6 +20,8 @@ export interface Cause {
 export interface Reproduction {
   /** One line for each request, and one in parentheses for each fault or pause. */
   readonly requests: readonly string[];
+  /** The same as lines of a shell, with the answers that differ in comments. */
+  readonly commands?: readonly string[];
   /** The entry of `api` that declares the behavior intended. */
   readonly declaration: string;
   /** The kinds of milder faults that did not cause it, such as `stop`. Absent if there is none. */

@@ -49,8 +49,14 @@ function readFields(details: JsonObject, groups: ExampleGroups, summary: string)
   const site = readSite(details.witness);
   if (isString(rule) && isString(declaration) && isObject(script)) {
     const requests = filterItems(details.requests, isString);
+    const commands = filterItems(details.commands, isString);
     const survived = filterItems(details.survived, isString);
-    const reproduction = { requests, declaration, ...(survived.length > 0 && { survived }) };
+    const reproduction = {
+      requests,
+      ...(commands.length > 0 && { commands }),
+      declaration,
+      ...(survived.length > 0 && { survived }),
+    };
     return { kind: 'script', rule, site, reproduction, script };
   }
   if (details.isCustom === true || isString(rule))

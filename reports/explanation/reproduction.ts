@@ -17,18 +17,25 @@ export function explainReproduction({
   const mainNotes = others.map(({ violation }) => `Also invalid: ${violation.summary}`);
   const notes = [adviseDeclaration(reproduction), ...mainNotes];
   const title = 'These requests have shown it again on new processes';
+  const { requests, commands } = reproduction;
+  const byHand =
+    'To repeat it, put the address of a node in place of NODE, and add any `api.headers`';
+  const stacks = [
+    { title, stack: requests },
+    ...(commands ? [{ title: byHand, stack: commands }] : []),
+  ];
   return {
     schema: 1,
     headline: results.reason ?? results.verdict.summary,
     summary: part.summary,
     atNs: 0,
-    lead: { paragraphs: [], stacks: [{ title, stack: reproduction.requests }] },
+    lead: { paragraphs: [], stacks },
     reproduction,
     steps: [],
     notes,
     mainNotes,
     leaders: [],
-    story: [`${title}:`, ...reproduction.requests, ...notes],
+    story: [`${title}:`, ...requests, ...notes],
     settings,
     nodes: [],
   };

@@ -302,6 +302,7 @@ function describe(transcript: Transcript, seen: ObservedDifference): Finding {
     read,
     field,
     across,
+    answers: [before, after],
     nodes: [writer, other],
   } = seen;
   const narrator = new Narrator(transcript, [read]);
@@ -318,6 +319,12 @@ function describe(transcript: Transcript, seen: ObservedDifference): Finding {
     field,
     steps,
     requests: [...narrator.listSteps(), request],
+    commands: [
+      ...narrator.listCommands(),
+      narrator.formatCommand(read),
+      narrator.formatAnswer(isReplica ? `on ${writer}` : 'before the fault', before),
+      narrator.formatAnswer(isReplica ? `on ${other}` : 'after the fault', after),
+    ],
     // Without the read, no other loss would show in it either.
     declaration: declareIntended(isWhole(field) ? operation : read.operation, field),
   };

@@ -40,6 +40,15 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
       '(n1 stopped)',
       expect.stringMatching(/^GET \/tickets/),
     ]);
+    expect(saved.results.causes?.[0]?.reproduction?.commands).toEqual([
+      expect.stringMatching(
+        /^curl -X POST http:\/\/NODE\/tickets -H 'content-type: application\/json' --data-raw '\{.*"urgent":true.*\}'/,
+      ),
+      '# n1 stopped',
+      expect.stringMatching(/^curl '?http:\/\/NODE\/tickets/),
+      expect.stringMatching(/^# before the fault: 200 .*"urgent":true/),
+      expect.stringMatching(/^# after the fault: 200 .*"urgent":false/),
+    ]);
     expect(declaration).toMatch(/^ignore: \['GET \/tickets\S* urgent'\]$/);
     const system = defineTickets(['flag'], { ignore: ['urgent'] });
     expect((await simulate(system, 'kill:all', saved.plan.seed)).valid).toBe('valid');

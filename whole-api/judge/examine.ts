@@ -173,7 +173,7 @@ function summarizePass(transcript: Transcript, scope: Scope | undefined): Verdic
 
 function createViolation(findings: readonly Finding[], controls: Controls): Verdict {
   const parts = findings.map((finding): Verdict => {
-    const { summary, steps, requests, declaration, survived = [] } = finding;
+    const { summary, steps, requests, commands, declaration, survived = [] } = finding;
     const script = JSON.parse(JSON.stringify(controls.toScript(steps))) as JsonObject;
     return attachEvidence(
       { checker, valid: 'invalid', summary },
@@ -181,7 +181,7 @@ function createViolation(findings: readonly Finding[], controls: Controls): Verd
         kind: 'script',
         rule: nameRule(finding),
         site: { anomaly: 'changed answer' },
-        reproduction: { requests, declaration, ...(survived.length > 0 && { survived }) },
+        reproduction: { requests, commands, declaration, ...(survived.length > 0 && { survived }) },
         script,
       },
     );

@@ -17,6 +17,7 @@ import {
 import type { Json } from '../../core/json.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
 import { shorten } from '../../core/visible-text.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 
 export interface Finding {
   /** One sentence without a full stop. */
@@ -28,6 +29,8 @@ export interface Finding {
   readonly steps: readonly Step[];
   /** One line for each step. */
   readonly requests: readonly string[];
+  /** The same as a shell session, with the answers that differ. */
+  readonly commands: readonly string[];
   /** The line of `api` that declares it intended. */
   readonly declaration: string;
   /** The kinds of milder faults that did not cause it. */
@@ -37,8 +40,15 @@ export interface Finding {
 /** A shorter pause only lets the nodes finish their work. */
 const minShownPauseMs = 2000;
 const maxLineLength = 200;
+const maxAnswerLength = 350;
 /** A shorter identifier is readable as it is. */
 const minNamedLength = 9;
+
+interface ShownWrite {
+  readonly request: ScriptedRequest;
+  /** The names of the identifiers that it has returned, or that it was refused. May be empty. */
+  readonly result: string;
+}
 
 /** Describes the control run that has shown a difference with the fewest steps. */
 export class Narrator {
@@ -71,23 +81,49 @@ export class Narrator {
   }
 
   listSteps(): string[] {
+    return this.#listEvents().map((event) => {
+      if (typeof event === 'string') return `(${event})`;
+      const { request, result } = event;
+      return `${this.formatRequest(request)}${result === '' ? '' : ` → ${result}`}`;
+    });
+  }
+
+  /** Returns the steps as lines of a shell, in which comments stand for the faults and the pauses. */
+  listCommands(): string[] {
+    return this.#listEvents().map((event) => {
+      if (typeof event === 'string') return `# ${event}`;
+      const { request, result } = event;
+      return `${this.formatCommand(request)}${result === '' ? '' : ` # ${result}`}`;
+    });
+  }
+
+  formatCommand({ id }: ScriptedRequest): string {
+    const { command = [] } = this.#transcript.exchanges.get(id) ?? {};
+    return command.map((word) => shellQuote(this.#abbreviate(word, Infinity))).join(' ');
+  }
+
+  /** Returns a comment of a shell. `when` tells the answer from the one with which it was compared. */
+  formatAnswer(when: string, { status, body }: ApiAnswer): string {
+    return `# ${when}: ${status} ${this.#abbreviate(JSON.stringify(body), maxAnswerLength)}`;
+  }
+
+  /** Lists the writes with what they have created, and phrases for the faults and the long pauses. */
+  #listEvents(): (ShownWrite | string)[] {
     const { steps, faults, exchanges } = this.#transcript;
-    const lines = steps.flatMap((step) => {
-      if (step.kind === 'write') return this.#formatWrite(step, exchanges.get(step.id)?.answers[0]);
+    return steps.flatMap((step): ShownWrite | string | (ShownWrite | string)[] => {
+      if (step.kind === 'write') {
+        const created = [...this.#names.values()].filter(({ id }) => id === step.id);
+        const names = created.map(({ name }) => name).join(', ');
+        const isRefused = !isAccepted(exchanges.get(step.id)?.answers[0]);
+        return { request: step, result: isRefused ? 'refused' : names };
+      }
       if (step.kind === 'pause')
         return step.durationMs < minShownPauseMs
           ? []
-          : `(${Math.round(step.durationMs / 1000)} s pass)`;
-      const fault = faults.has(step.id) ? [`(${faults.get(step.id) ?? ''})`] : [];
-      return step.kind === 'crash' ? [this.formatRequest(step.write), ...fault] : fault;
+          : `${Math.round(step.durationMs / 1000)} s pass`;
+      const fault = faults.get(step.id) ?? [];
+      return step.kind === 'crash' ? [{ request: step.write, result: '' }, fault].flat() : fault;
     });
-    return lines;
-  }
-
-  #formatWrite(write: ScriptedRequest, answer: ApiAnswer | undefined): string {
-    const created = [...this.#names.values()].filter(({ id }) => id === write.id);
-    const result = isAccepted(answer) ? created.map(({ name }) => name).join(', ') : 'refused';
-    return `${this.formatRequest(write)}${result === '' ? '' : ` → ${result}`}`;
   }
 
   /** Two long lists differ in their items, which may lie beyond what is shown. */

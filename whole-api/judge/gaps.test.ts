@@ -20,7 +20,7 @@ function assess(statuses: Record<string, number[]>, focus?: string[]) {
       steps.push(
         isRead ? { kind: 'compare', id, reads: [request] } : { kind: 'write', ...request },
       );
-      exchanges.set(id, { text: name, answers: [{ status, body: null }] });
+      exchanges.set(id, { command: [], text: name, answers: [{ status, body: null }] });
     }
   }
   const writes = operations.filter(({ isRead }) => !isRead).map(({ name }) => name);

@@ -132,6 +132,10 @@ function describe({ crashed, fromBefore, fromAfter }: Tear, { write }: CrashStep
     operation: write.operation,
     steps: crashed.steps,
     requests: [...narrator.listSteps(), format(fromBefore, 'before'), format(fromAfter, 'after')],
+    commands: [
+      ...narrator.listCommands(),
+      ...new Set([fromBefore, fromAfter].map(({ read }) => narrator.formatCommand(read))),
+    ],
     declaration: declareIntended(write.operation),
   };
 }

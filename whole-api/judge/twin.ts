@@ -32,6 +32,7 @@ const maxSearches = 3;
 interface Divergence extends Difference {
   readonly request: ScriptedRequest;
   readonly step: Step;
+  readonly answers: readonly [ofTwin: ApiAnswer, afterFault: ApiAnswer];
 }
 
 export type TwinExamination =
@@ -170,7 +171,7 @@ function findDivergence(
     const found = listDifferences(request.operation, [expected, actual], masks).find(
       ({ before, after }) => [before, after].some((value) => parseTime(value).length === 0),
     );
-    if (found !== undefined) return { ...found, request, step };
+    if (found !== undefined) return { ...found, request, step, answers: [expected, actual] };
   }
   return hasCompared ? 'same' : 'incomparable';
 }
@@ -253,7 +254,7 @@ async function confirm(
 
 function describe(transcript: Transcript, found: Divergence): Finding {
   const { steps } = transcript;
-  const { request, step, field, before, after } = found;
+  const { request, step, field, before, after, answers } = found;
   const narrator = new Narrator(transcript, [request]);
   const text = narrator.formatRequest(request);
   const change = narrator.formatDifference(
@@ -266,6 +267,12 @@ function describe(transcript: Transcript, found: Divergence): Finding {
     field,
     steps,
     requests: [...narrator.listSteps(), ...(step.kind === 'write' ? [] : [text])],
+    commands: [
+      ...narrator.listCommands(),
+      ...(step.kind === 'write' ? [] : [narrator.formatCommand(request)]),
+      narrator.formatAnswer('without the fault', answers[0]),
+      narrator.formatAnswer('with the fault', answers[1]),
+    ],
     declaration: declareIntended(request.operation, field),
   };
 }

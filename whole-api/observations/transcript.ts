@@ -29,6 +29,7 @@ export interface ObservedDifference extends Difference {
   readonly read: ScriptedRequest;
   /** What lay between the two answers. `pause` has the position of that pause. */
   readonly across: 'fault' | 'replica' | { readonly pause: number };
+  readonly answers: readonly [before: ApiAnswer, after: ApiAnswer];
   /** The nodes that gave them. */
   readonly nodes: readonly [before: string, after: string];
 }
@@ -36,6 +37,8 @@ export interface ObservedDifference extends Difference {
 /** A request as it was sent. A read has all of its answers before the fault of its step. */
 export interface Exchange {
   readonly text: string;
+  /** The words of a command that sends it. */
+  readonly command: readonly string[];
   readonly answers: readonly ApiAnswer[];
 }
 

@@ -65,8 +65,9 @@ export class Requester implements Disposable {
 
   /** Keeps the answers to a request for the transcript, and for later references. */
   keep(request: ScriptedRequest, answers: readonly ApiAnswer[]): void {
-    const text = this.#driver.format({ ...request, args: this.#resolve(request.args) });
-    this.exchanges.set(request.id, { text, answers });
+    const resolved = { ...request, args: this.#resolve(request.args) };
+    const text = this.#driver.format(resolved);
+    this.exchanges.set(request.id, { text, command: this.#driver.toCommand(resolved), answers });
   }
 
   /** A connection to a node that has lost power would time out. */

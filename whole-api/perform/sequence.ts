@@ -43,7 +43,19 @@ interface Reading {
   readonly answer: ApiAnswer;
 }
 
-type ReadDifference = Difference & { readonly read: ScriptedRequest };
+type ReadDifference = Difference & Pick<ObservedDifference, 'read' | 'answers'>;
+
+function compareAnswers(
+  read: ScriptedRequest,
+  answers: ReadDifference['answers'],
+  masks: Masks,
+): ReadDifference[] {
+  return listDifferences(read.operation, answers, masks).map((each) => ({
+    ...each,
+    read,
+    answers,
+  }));
+}
 
 export class Sequence implements Disposable {
   readonly requester: Requester;
@@ -298,8 +310,7 @@ export class Sequence implements Disposable {
     for (let turn = 0; turn < readsAfterPause; turn++) {
       for (const { read, answer } of readings) {
         const later = await this.#read(this.getWriter(), read);
-        const differences = listDifferences(read.operation, [answer, later], {});
-        found.push(...differences.map((each) => ({ ...each, read })));
+        found.push(...compareAnswers(read, [answer, later], {}));
       }
     }
     return found;
@@ -362,11 +373,7 @@ export class Sequence implements Disposable {
     const compare = (
       { read, answer, later }: (typeof open)[number],
       used = masks,
-    ): ReadDifference[] =>
-      listDifferences(read.operation, [answer, later.at(-1) ?? answer], used).map((each) => ({
-        ...each,
-        read,
-      }));
+    ): ReadDifference[] => compareAnswers(read, [answer, later.at(-1) ?? answer], used);
     for (let delayMs = repeatAfterMs; open.length > 0; delayMs *= 3) {
       for (const each of open) {
         // Time passes for the writer too.

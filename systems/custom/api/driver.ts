@@ -66,7 +66,7 @@ export function createApiDriver(
   };
 }
 
-type Client = Pick<ApiDriver, 'connect' | 'format'>;
+type Client = Pick<ApiDriver, 'connect' | 'format' | 'toCommand'>;
 type Route = Pick<HttpOperation, 'render'>;
 
 function createHttpClient(
@@ -83,6 +83,15 @@ function createHttpClient(
     format(request) {
       const { method, path, body = '' } = render(request);
       return `${method} ${path} ${body}`.trim();
+    },
+    toCommand(request) {
+      const { method, path, body, headers } = render(request);
+      return [
+        ...(method === 'GET' ? ['curl'] : ['curl', '-X', method]),
+        `http://NODE${path}`,
+        ...Object.entries(headers).flatMap(([name, value]) => ['-H', `${name}: ${value}`]),
+        ...(body === undefined ? [] : ['--data-raw', body]),
+      ];
     },
     connect(node, { clock, timeoutMs }) {
       const peer = directory.describe(node);
@@ -132,6 +141,7 @@ function createRedisClient(directory: Directory): Client {
       listWords(request)
         .map((word) => (/^[^\s"]+$/.test(word) ? word : JSON.stringify(word)))
         .join(' '),
+    toCommand: (request) => ['redis-cli', '-u', 'redis://NODE', ...listWords(request)],
     connect(node, { clock, timeoutMs }) {
       const peer = directory.describe(node);
       const connections = createRespConnections(directory.getTransport(node), { isResp3: true });
