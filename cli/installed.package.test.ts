@@ -383,17 +383,22 @@ describe('every command and entry point of the tarball', () => {
     const notLoaded = findEntryPoints(root).filter(
       (path) => !loaded.includes(`/dist/${path.replace(/\.ts$/, '.js')}\n`),
     );
-    // The first runs after a kill -9, as in testing/acceptance.ts. The second is bundled into simulated
-    // nodes. Browsers run the next two, which the tests above have found in pages. Simulated
-    // processes cannot write to the log.
     expect(notLoaded).toEqual([
-      'plan/worlds/clean-main.ts',
+      // It is bundled into simulated nodes.
       'bundled/async-node/simulated/realm/main.ts',
+      // Browsers run both scripts, which the tests above have found in pages.
       'cli/serve/server/pages/scripts/main.ts',
+      // It runs after a kill -9, as in testing/acceptance.ts.
+      'plan/worlds/clean-main.ts',
       'reports/page/scripts/main.ts',
+      // Simulated processes cannot write to the log.
       'systems/custom/simulated/process/functions-main.ts',
       'systems/custom/simulated/process/library.ts',
       'systems/custom/simulated/process/tls-main.ts',
+      // The stage kubernetes loads it from this package.
+      'worlds/kubernetes/index.ts',
+      // It gets no NODE_OPTIONS.
+      'worlds/local/spawn/subreaper-main.ts',
       ...(isLinux() ? [] : ['worlds/simulator/native/build-main.ts']),
     ]);
   });

@@ -106,7 +106,7 @@ describe.skipIf(isUnsupported)('a campaign of a program', () => {
     // The store has no sets, and no workload can use a lock that is never released.
     expect(merged.reason).toMatch(/^not tried: add \(the baseline of set failed; dtest run set /);
     expect(merged.obligations).toContainEqual(
-      expect.objectContaining({ name: 'acquire', isRequired: false, exercised: 0 }),
+      expect.objectContaining({ name: 'acquire', isRequired: true, exercised: 0 }),
     );
   });
 });
