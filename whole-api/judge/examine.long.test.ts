@@ -59,9 +59,10 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     const { run: saved } = await simulate(defineTickets(['flag'], api), 'kill:all');
     expect(saved.results.reason).toContain('urgent was true, and became false');
     const missing = defineTickets(['none'], { description: 'GET /tickets/spec' });
-    await expect(simulate(missing, 'kill:all')).rejects.toMatchObject({
-      cause: { message: expect.stringContaining('from GET /tickets/spec, got status 404') },
-    });
+    await expect(simulate(missing, 'kill:all')).rejects.toHaveProperty(
+      'cause.message',
+      expect.stringContaining('from GET /tickets/spec, got status 404'),
+    );
   });
 
   it('names the mildest fault that causes a loss, and keeps the read', async () => {
