@@ -112,6 +112,7 @@ async function bringUp(start: StartContext): Promise<Cluster> {
   };
   return {
     world: 'docker',
+    isIsolated: options.isIsolated === true,
     nodes,
     services,
     network,

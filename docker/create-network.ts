@@ -28,17 +28,16 @@ export interface ClusterNetwork {
 export async function createClusterNetwork(
   docker: Docker,
   spec: NetworkSpec,
-  { nodes, system: { launch } }: Pick<WorldOptions, 'nodes' | 'system'>,
+  { nodes, system: { launch }, isIsolated }: Pick<WorldOptions, 'nodes' | 'system' | 'isIsolated'>,
 ): Promise<ClusterNetwork> {
   const containers = [...nodes.map((id) => launch.container?.(id)), ...(launch.companions ?? [])];
   const statics = containers.flatMap((container) => container?.staticAddress ?? []);
   if (statics[0] === undefined) {
     const subnet = await createNetwork(docker, spec);
-    return {
-      subnet,
-      nodeAddresses: assignAddresses(subnet, nodes),
-      chooseAddress: () => undefined,
-    };
+    const nodeAddresses = assignAddresses(subnet, nodes);
+    // The fence lists the addresses of all services before they start.
+    const takeFree = createAddressPool(subnet, [gatewayOf(subnet), ...nodeAddresses.values()]);
+    return { subnet, nodeAddresses, chooseAddress: isIsolated ? takeFree : () => undefined };
   }
   const { subnet, gateway = gatewayOf(subnet) } = statics[0];
   await createStaticNetwork(docker, spec, { subnet, gateway });
@@ -53,6 +52,8 @@ export async function createClusterNetwork(
 interface NetworkSpec {
   readonly name: string;
   readonly labels: Record<string, string>;
+  /** Whether Docker routes nothing out of it. Default: false. */
+  readonly isInternal?: boolean;
 }
 
 type Subnet = Required<Pick<StaticAddress, 'subnet' | 'gateway'>>;
@@ -109,12 +110,13 @@ function listOwnRanges(): string[] {
 
 async function createBridge(
   docker: Docker,
-  { name, labels }: NetworkSpec,
+  { name, labels, isInternal = false }: NetworkSpec,
   { subnet, gateway }: Subnet,
 ): Promise<void> {
   await docker.createNetwork({
     Name: name,
     Driver: 'bridge',
+    Internal: isInternal,
     Labels: labels,
     IPAM: { Driver: 'default', Config: [{ Subnet: subnet, Gateway: gateway }] },
   });

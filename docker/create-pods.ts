@@ -12,6 +12,7 @@ import {
   storageFacts,
   explainNoVolumes,
 } from '../worlds/local/storage/disk-tool.ts';
+import type { Companion } from '../core/system/container.ts';
 import { type ClusterNetwork, createClusterNetwork } from './create-network.ts';
 import type { NodeSpec } from './create-node.ts';
 import { startDisks } from './disks.ts';
@@ -26,8 +27,9 @@ import { startNameFilter } from './names/name-filter.ts';
 import { type Holder, type PodSpec, startHolder, dataVolumeName } from './node-containers.ts';
 import { type NodePlan, planNodes } from './node-plans.ts';
 import { joinNetwork } from './own-container.ts';
-import { createCompanion } from './services/companions.ts';
+import { type CompanionSpec, createCompanion, getCompanionNames } from './services/companions.ts';
 import type { Member } from './services/start-order.ts';
+import { raiseFence } from './fence.ts';
 
 /** The state of one cluster start. */
 export interface StartContext {
@@ -49,9 +51,11 @@ export async function createPods(start: StartContext): Promise<Pods> {
   const { engine, options, images, cluster } = start;
   const bridge = resourceName(options.runId, cluster);
   const labels = toLabels({ ...options, cluster });
+  const isInternal =
+    options.isIsolated === true && (await detectReach(engine.docker)).kind === 'address';
   const { subnet, nodeAddresses, chooseAddress } = await createClusterNetwork(
     engine.docker,
-    { name: bridge, labels },
+    { name: bridge, labels, isInternal },
     options,
   );
   await joinNetwork(engine.docker, bridge, chooseAddress);
@@ -81,13 +85,17 @@ export async function createPods(start: StartContext): Promise<Pods> {
   const holders = pods.map(({ holder }) => holder);
   const getNames = await prepareNameFaults(start, holders, { bridge, chooseAddress });
   // The holders already run, so no companion can take one of their fixed addresses.
+  const places = await placeCompanions(start, { bridge, chooseAddress, reach });
+  if (options.isIsolated === true)
+    await raiseFence([...holders, ...places.flatMap(({ holder }) => holder ?? [])]);
   const companions = await settleAll(
-    (options.system.launch.companions ?? []).map((companion) => {
-      const name = getCompanionName(options, companion.name);
-      const address = chooseAddress(companion);
-      const spec = { name, network: bridge, address, labels, mounts: getMounts(name) };
-      return createCompanion(engine.docker, companion, spec);
-    }),
+    places.map(({ companion, ...place }) =>
+      createCompanion(engine.docker, companion, {
+        ...place,
+        labels,
+        mounts: getMounts(place.name),
+      }),
+    ),
   );
   const nodes = pods.map((plan) => ({
     ...plan,
@@ -105,7 +113,37 @@ export async function createPods(start: StartContext): Promise<Pods> {
   return { nodes, companions, facts };
 }
 
-/** Only the services of a Compose project are known to find each other by name. */
+/** In an isolated cluster, a companion gets a holder too, so that the fence exists before its program does. */
+function placeCompanions(
+  { engine, options, images, cluster }: StartContext,
+  at: Pick<ClusterNetwork, 'chooseAddress'> & { readonly bridge: string; readonly reach: Reach },
+): Promise<(Omit<CompanionSpec, 'labels' | 'mounts'> & { readonly companion: Companion })[]> {
+  const { bridge: network, chooseAddress, reach } = at;
+  return settleAll(
+    (options.system.launch.companions ?? []).map(async (companion) => {
+      const name = getCompanionName(options, companion.name);
+      const address = chooseAddress(companion);
+      const place = { companion, name, network, address };
+      if (options.isIsolated !== true || address === undefined)
+        return { ...place, holder: undefined };
+      const holder = await startHolder(engine, {
+        ...getCompanionNames(companion),
+        id: companion.name,
+        name,
+        labels: toLabels({ ...options, cluster }),
+        network,
+        address,
+        ports: [],
+        reach,
+        helperImage: images.helper.reference,
+        isIsolated: true,
+      });
+      return { ...place, holder };
+    }),
+  );
+}
+
+/** Only the services of a Compose project are known to find each other by name. The filter is outside a fence. */
 async function prepareNameFaults(
   { engine, options, images, cluster }: StartContext,
   holders: readonly Holder[],
@@ -113,7 +151,8 @@ async function prepareNameFaults(
 ): Promise<((holder: Holder) => NameControl) | undefined> {
   const { launch } = options.system;
   const services = options.nodes.filter((id) => launch.container?.(id)?.service !== undefined);
-  if (options.nameFaults !== true || services.length < 2) return undefined;
+  if (options.nameFaults !== true || options.isIsolated === true || services.length < 2)
+    return undefined;
   const spec = {
     name: resourceName(options.runId, cluster, 'names'),
     image: images.helper.reference,
@@ -142,6 +181,7 @@ function createPodSpec(
     reach: at.reach,
     helperImage: images.helper.reference,
     hasDistances: options.hasDistances,
+    isIsolated: options.isIsolated,
     scriptTimeoutMs: getScriptTimeoutMs(options.system.traits),
   };
 }
@@ -173,7 +213,7 @@ async function planClusterMounts(
       mounts,
     }),
   );
-  return planMounts([...nodes, ...companions], resourceName(options.runId, cluster));
+  return planMounts([...nodes, ...companions], resourceName(options.runId, cluster), options);
 }
 
 async function createDisks(

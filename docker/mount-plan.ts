@@ -2,6 +2,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { BindMount, Mount } from '../core/system/container.ts';
 import { containsPath } from '../core/host/contains-path.ts';
+import { UsageError } from '../core/failure.ts';
 import { dataDir } from './node-config.ts';
 
 /** A container and the mounts that it asks for. */
@@ -65,8 +66,13 @@ const systemPath = /^\/(?:(?:proc|sys)(?:\/.*)?|dev|run|var\/run|var\/lib\/docke
  * - Volumes and writable directories that only one node uses are its data, and go on its data volume.
  * - Any other writable bind mount is copied once. Every mount at or below its source uses that copy.
  * - Any other volume is created for the run, and is shared by the services that name it.
+ * - An isolated cluster also gets copies of read-only mounts, whose sockets would lead to this machine.
  */
-export function planMounts(owners: readonly MountOwner[], volumePrefix: string): MountPlan {
+export function planMounts(
+  owners: readonly MountOwner[],
+  volumePrefix: string,
+  { isIsolated = false }: { readonly isIsolated?: boolean } = {},
+): MountPlan {
   const uses = owners.flatMap((owner) =>
     owner.mounts.map((mount) => ({
       owner,
@@ -74,9 +80,12 @@ export function planMounts(owners: readonly MountOwner[], volumePrefix: string):
       mount: resolveLinks(mount),
     })),
   );
+  if (isIsolated) for (const { mount } of uses) assertCanCopy(mount);
   const data = new Set(uses.filter((use) => isNodeData(use, uses)));
   const copied = uses.flatMap((use) =>
-    !data.has(use) && needsCopy(use.mount) ? [use.mount.source] : [],
+    !data.has(use) && use.mount.kind === 'bind' && (isIsolated || needsCopy(use.mount))
+      ? [use.mount.source]
+      : [],
   );
   const seeds: Seed[] = [];
   const shared = new Map<unknown, Location>();
@@ -190,9 +199,19 @@ function isProject(mount: Mount): boolean {
   return mount.kind === 'bind' && mount.containsProject;
 }
 
-function needsCopy(mount: Mount): mount is BindMount {
-  if (mount.kind !== 'bind' || mount.readOnly) return false;
-  return !isSpecial(mount.source) && !systemPath.test(mount.source);
+function needsCopy(mount: Mount): boolean {
+  return mount.kind === 'bind' && !mount.readOnly && canCopy(mount);
+}
+
+function canCopy({ source }: BindMount): boolean {
+  return !isSpecial(source) && !systemPath.test(source);
+}
+
+function assertCanCopy(mount: Mount): void {
+  if (mount.kind !== 'bind' || canCopy(mount)) return;
+  throw new UsageError(
+    `expected only mounts that dtest can copy, because generated requests must not reach this machine, got ${mount.source}; remove that mount, or leave its service out`,
+  );
 }
 
 /** A socket, a device or a pipe. */

@@ -88,8 +88,8 @@ async function applySeed(
   const output = demultiplex(await container.logs({ stdout: true, stderr: true, follow: false }));
   const source = from.kind === 'empty' ? at.volume : from.path;
   throw new Error(
-    `Expected to copy the writable mount ${source} for the run, but could not: ${tailOf(output, 500).trim()}. ` +
-      'Mount it read-only (:ro), or use a named volume.',
+    `Expected to copy the mount ${source} for the run, but could not: ${tailOf(output, 500).trim()}. ` +
+      'Use a named volume, or mount it read-only (:ro), which only the workload api copies.',
   );
 }
 

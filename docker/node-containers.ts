@@ -38,6 +38,8 @@ export interface PodSpec {
   readonly reach: Reach;
   readonly helperImage: string;
   readonly hasDistances?: boolean | undefined;
+  /** Whether only the names of the cluster resolve. Docker would otherwise ask the machine's resolver for any other. */
+  readonly isIsolated?: boolean | undefined;
   /** The deadline of each script in the holder. Default: 10 s. */
   readonly scriptTimeoutMs?: number;
 }
@@ -70,6 +72,7 @@ export async function startHolder({ docker, streams }: Engine, spec: PodSpec): P
     ExposedPorts: Object.fromEntries(published.map(({ port }) => [`${String(port)}/tcp`, {}])),
     HostConfig: {
       ...(spec.hasDistances && { Sysctls: { 'net.ipv4.tcp_congestion_control': 'reno' } }),
+      ...(spec.isIsolated && { Dns: ['127.0.0.1'] }),
       NetworkMode: spec.network,
       ...holderPrivileges,
       PortBindings: portBindings(spec),

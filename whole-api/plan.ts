@@ -1,6 +1,6 @@
 // Plans the workload `api`, whose faults come one at a time, between its requests or within one.
 import { isCrash, roundMs } from './observations/transcript.ts';
-import { listWorldsWith, worldTraits } from '../core/cluster/world-traits.ts';
+import { worldNames, worldTraits } from '../core/cluster/world-traits.ts';
 import { UsageError } from '../core/failure.ts';
 import { type Rng, rngOf } from '../core/math/rng.ts';
 import type { Plan, PlannedFault } from '../core/run/run.ts';
@@ -28,20 +28,26 @@ export const planner: Planner = {
 };
 
 function adaptSystem(system: System): System {
-  const { driver, constraints } = system;
+  const { driver, constraints, launch } = system;
   if (driver.api === undefined) return system;
   const checkOwn = (world: WorldName): string | null => constraints?.checkWorld?.(world) ?? null;
+  const whyOpen = (world: WorldName): string | null => {
+    const { canIsolate, runsImages } = worldTraits[world];
+    if (!canIsolate) return 'this world gives them one';
+    // Its containers would need the programs and the libraries of this machine.
+    return runsImages && launch.image.kind === 'host'
+      ? 'containers need an `image` for that'
+      : null;
+  };
   const checkWorld = (world: WorldName): string | null => {
-    const need = 'the workload api needs nodes without a route out, and containers have one';
-    const isolated = listWorldsWith(
-      ({ startsNodes, runsImages }) => startsNodes && !runsImages,
-    ).filter((each) => checkOwn(each) === null);
-    // The system's own advice would lead back to Docker.
-    if (isolated.length === 0)
-      return `${need}; add a \`command\` that starts the program on this machine, or remove \`api\``;
-    return worldTraits[world].runsImages
-      ? `${need}; use --world ${isolated.join(' or ')}`
-      : checkOwn(world);
+    const reason = whyOpen(world);
+    if (reason === null) return checkOwn(world);
+    const others = worldNames.filter((each) => (whyOpen(each) ?? checkOwn(each)) === null);
+    const remedy =
+      others.length > 0
+        ? `use --world ${others.join(' or ')}`
+        : 'add an `image` or a `command`, or remove `api`';
+    return `the workload api needs nodes without a route out, and ${reason}; ${remedy}`;
   };
   return {
     ...system,

@@ -1,6 +1,5 @@
 // Tries the workloads that have a procedure of their own, each by a run without faults.
 import { messageOf } from '../../core/message-of.ts';
-import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Parts, listSupportedWorkloads, resolveParts } from '../../plan/registry/parts.ts';
 import { prepareTest, resolveWithParts } from '../../plan/resolve-test.ts';
 import { whyWorldUnsupported } from '../../plan/worlds/compatibility.ts';
@@ -10,10 +9,7 @@ import type { ClusterTrial } from './create-trial.ts';
 import type { TryCheck } from './try-check.ts';
 import type { FinalTrial } from './try-hypotheses.ts';
 
-interface TrialRequest extends Omit<ClusterTrial, 'changes'> {
-  /** Whether the user has chosen the world. */
-  readonly isWorldNamed: boolean;
-}
+type TrialRequest = Omit<ClusterTrial, 'changes'>;
 
 /** Each trial starts its own cluster. */
 export async function tryProcedures(
@@ -37,21 +33,15 @@ export async function tryProcedures(
 async function runTrial(
   trial: Trial,
   parts: Parts,
-  { world, isWorldNamed, nodes, flags, signal, onProgress }: TrialRequest,
+  { world, nodes, flags, signal, onProgress }: TrialRequest,
 ): Promise<TrialResult> {
-  // `run` would choose local processes too, where the client has got Docker.
-  const isMoved =
-    getProcedure(parts.workload).needs.isolation &&
-    !isWorldNamed &&
-    worldTraits[world.name].runsImages;
-  const worldName = isMoved ? 'local' : world.name;
-  const obstacle = whyWorldUnsupported(parts.system, worldName);
+  const obstacle = whyWorldUnsupported(parts.system, world.name);
   if (obstacle !== null) return { came: obstacle, result: 'wrong' };
   onProgress?.(trial.doing);
   try {
     const { set, timeout } = flags;
     const test = await resolveWithParts(parts, { set, timeout, nodes, nemesis: 'none', seed: 1 });
-    const plan = (await prepareTest(test, worldName, { signal })).createPlan();
+    const plan = (await prepareTest(test, world.name, { signal })).createPlan();
     return trial.assess(await executeUnsaved(plan, parts, signal));
   } catch (error) {
     signal?.throwIfAborted();

@@ -147,8 +147,7 @@ async function tryInWorld(
   };
   const work = () => tryWithProposals({ ...request, changes: [] });
   const tried = await (world.time === undefined ? work() : world.time.run(work));
-  const isWorldNamed = options.world !== 'auto';
-  const checks = [...tried.findings, ...(await tryProcedures({ ...request, isWorldNamed }, tried))];
+  const checks = [...tried.findings, ...(await tryProcedures(request, tried))];
   const findings = proposeEdits(system, checks, { shouldApply: options.apply });
   const finalRoles = tried.system.traits?.roles;
   return maskData({

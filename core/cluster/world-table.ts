@@ -31,6 +31,8 @@ export interface WorldTraits {
   readonly runsCommands: boolean;
   /** Whether each node is a container of an image. */
   readonly runsImages: boolean;
+  /** Whether it can keep the nodes from reaching anything outside their cluster. */
+  readonly canIsolate: boolean;
   /** Whether nodes are pods, whose data lasts only in a persistent volume, and only as long as their namespace. */
   readonly hasPods: boolean;
   /** Whether it can give links a permanent delay, which places nodes at a distance. */
@@ -61,6 +63,7 @@ export const processTraits: Omit<WorldTraits, 'module' | 'mechanisms'> = {
   isOnThisMachine: false,
   runsCommands: false,
   runsImages: false,
+  canIsolate: false,
   hasPods: false,
   hasGeography: false,
   relaysStreams: false,
@@ -134,6 +137,7 @@ export const worldTraits = createTable({
     hasVirtualTime: true,
     isDeterministic: true,
     hasRealProcesses: false,
+    canIsolate: true,
     canProbeLinks: false,
     overheadMs: 0,
     mechanisms: {
@@ -165,6 +169,7 @@ export const worldTraits = createTable({
     module: entryUrl('worlds/local/index.ts'),
     isOnThisMachine: true,
     runsCommands: true,
+    canIsolate: true,
     hasGeography: true,
     relaysStreams: true,
     usesWorkDirectory: true,
@@ -190,6 +195,7 @@ export const worldTraits = createTable({
     module: entryUrl('docker/index.ts'),
     isOnThisMachine: true,
     runsImages: true,
+    canIsolate: true,
     hasGeography: true,
     overheadMs: 5000,
     mechanisms: {

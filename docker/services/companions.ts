@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import type { Companion } from '../../core/system/container.ts';
 import { toCreateOptions, toHostConfig } from '../container-options.ts';
 import type { PreparedMounts } from '../mounts.ts';
+import type { Holder, PodSpec } from '../node-containers.ts';
 import type { Member } from './start-order.ts';
 import { toRestartPolicy } from './start-retries.ts';
 
@@ -11,8 +12,19 @@ export interface CompanionSpec {
   readonly network: string;
   /** Default: Docker chooses one. */
   readonly address: string | undefined;
+  /** If present, it has the companion's address and names, as for a node. */
+  readonly holder: Holder | undefined;
   readonly labels: Record<string, string>;
   readonly mounts: PreparedMounts;
+}
+
+export function getCompanionNames({
+  name,
+  hostname = name,
+  aliases = [],
+  extraHosts = [],
+}: Companion): Required<Pick<PodSpec, 'hostname' | 'aliases' | 'extraHosts'>> {
+  return { hostname, aliases: [...new Set([name, ...aliases])], extraHosts };
 }
 
 /**
@@ -24,31 +36,43 @@ export async function createCompanion(
   companion: Companion,
   spec: CompanionSpec,
 ): Promise<Member> {
-  const { name, hostname = name, aliases = [], extraHosts = [] } = companion;
+  const { HostConfig: network, ...endpoint } = toNetworkOptions(companion, spec);
   const container = await docker.createContainer({
     ...toCreateOptions(companion),
+    ...endpoint,
     name: spec.name,
     Image: companion.image,
-    Hostname: hostname,
     Labels: spec.labels,
     Env: Object.entries(companion.environment).map((each) => each.join('=')),
     HostConfig: {
       ...toHostConfig(companion),
-      NetworkMode: spec.network,
+      ...network,
       Init: companion.hasInit ?? true,
       Binds: [...spec.mounts.binds],
       Mounts: [...spec.mounts.volumes],
-      ExtraHosts: [...extraHosts],
       RestartPolicy: toRestartPolicy(companion),
     },
+  });
+  return { name: companion.name, settings: companion, container, start: () => container.start() };
+}
+
+function toNetworkOptions(
+  companion: Companion,
+  { network, address, holder }: CompanionSpec,
+): Docker.ContainerCreateOptions {
+  if (holder !== undefined)
+    return { HostConfig: { NetworkMode: `container:${holder.container.id}` } };
+  const { hostname, aliases, extraHosts = [] } = getCompanionNames(companion);
+  return {
+    Hostname: hostname,
+    HostConfig: { NetworkMode: network, ExtraHosts: [...extraHosts] },
     NetworkingConfig: {
       EndpointsConfig: {
-        [spec.network]: {
-          Aliases: [...new Set([name, ...aliases])],
-          ...(spec.address !== undefined && { IPAMConfig: { IPv4Address: spec.address } }),
+        [network]: {
+          Aliases: [...aliases],
+          ...(address !== undefined && { IPAMConfig: { IPv4Address: address } }),
         },
       },
     },
-  });
-  return { name, settings: companion, container, start: () => container.start() };
+  };
 }

@@ -107,6 +107,7 @@ export const beyondGate: readonly string[] = [
     'docker/compose',
     'docker/doctor',
     'docker/faketime-survey',
+    'docker/fence',
     'docker/images/images',
     'docker/link-impairments',
     'docker/mechanisms',

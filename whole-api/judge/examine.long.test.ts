@@ -174,18 +174,9 @@ it('refuses an existing cluster', async () => {
   await expect(run({ system, store })).rejects.toThrow('expected a cluster that dtest starts');
 });
 
-it.for([
-  [{}, 'auto', 'add a `command` that starts the program on this machine'],
-  [{}, 'sim', 'add a `command` that starts the program on this machine'],
-  [{ command: 'tickets' }, 'docker', 'containers have one; use --world'],
-] as const)('names a next step for an image with %j in --world %s', async ([more, world, step]) => {
-  const system = defineSystem({
-    name: 'boxed',
-    api: description,
-    image: 'tickets',
-    port: 80,
-    ...more,
-  });
-  await expect(run({ system, store, world })).rejects.toThrow(step);
-  await expect(trySystem({ system, world })).rejects.toThrow(step);
+it('names another world for a program without an image in Docker', async () => {
+  const system = defineSystem({ name: 'plain', api: description, command: 'tickets' });
+  await expect(run({ system, store, world: 'docker' })).rejects.toThrow(
+    'containers need an `image` for that; use --world',
+  );
 });

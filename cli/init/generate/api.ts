@@ -16,10 +16,9 @@ export async function addApi(
   { lines: launchLines }: Launch,
   notes: string[],
 ): Promise<ClientSection> {
-  const hasContainers = launchLines.some(({ code }) => /^(?:compose|kubernetes):/.test(code));
-  if (hasContainers && openApiFiles.length > 0) {
+  if (launchLines.some(({ code }) => code.startsWith('kubernetes:')) && openApiFiles.length > 0) {
     notes.push(
-      'the file has no `api`, because generated requests need nodes that a `command` starts; use --force with a --start for each node',
+      'the file has no `api`, because generated requests do not run in Kubernetes; use --force with a --start for each node',
     );
     return client;
   }
