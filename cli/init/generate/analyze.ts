@@ -301,7 +301,7 @@ async function generateStart(
   const answer =
     guess.isStated || ask === undefined ? undefined : await askForPorts(ask, guess.ports);
   const nodePorts = answer === undefined ? guess : { ports: answer, isStated: true };
-  return generateLiteralLaunch({ directory: project.directory, group, setup, nodePorts, called });
+  return generateLiteralLaunch({ project, group, setup, nodePorts, called });
 }
 
 function describeAlternatives(groups: readonly StartGroup[]): readonly string[] {

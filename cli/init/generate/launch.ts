@@ -16,7 +16,7 @@ import {
   generateFile,
 } from './files.ts';
 import { type GeneralValue, formatArguments, generalize, joinList, listIds } from './generalize.ts';
-import { describeCompiler, findGoRun, formatGoField } from './go-run.ts';
+import { type GoRun, describeCompiler, findGoRun, formatGoField } from './go-run.ts';
 import { generateJoin } from './join.ts';
 import { type Column, type Layout, findLayout, listColumns, listEndpoints } from './layout.ts';
 
@@ -113,10 +113,11 @@ export function generateLaunch(sources: LaunchSources): GeneralLaunch {
       code: `${formatArguments(setting.column, setting)},`,
       origin: describeOrigin(setting, from),
     }));
+  const goRun = findGoRun(group[0], project);
   const guesses = settings.filter(({ isGuess }) => isGuess === true);
   return {
     lines: [
-      ...formatStart(program, options, from, settings.some(joinsFirstNode)),
+      ...formatStart({ program, goRun }, options, from, settings.some(joinsFirstNode)),
       ...(directory === '.'
         ? []
         : [{ code: `cwd: ${quote(directory)},`, origin: `From the \`cd\` before ${from}.` }]),
@@ -133,7 +134,7 @@ export function generateLaunch(sources: LaunchSources): GeneralLaunch {
       ...(join?.guessed ?? []),
     ],
     open: [
-      ...checkProgram(program, path),
+      ...(goRun === undefined ? checkProgram(program, path) : []),
       ...(directories.length > 1
         ? [
             `the nodes start in different directories (${directories.join(', ')}), but \`cwd\` is the same for all`,
@@ -153,7 +154,7 @@ export function generateLaunch(sources: LaunchSources): GeneralLaunch {
       ),
       ...size.open,
     ],
-    notes: findGoRun(program) === undefined ? describeCompiler(program) : [],
+    notes: goRun === undefined ? describeCompiler(program) : [],
     hasPeers: size.hasPeers,
     directory,
     layout,
@@ -311,14 +312,13 @@ function formatVariable(setting: GeneralSetting): string {
   return `${column.name}: ${condition === undefined ? value : `${condition} ? ${value} : undefined`},`;
 }
 
-/** Formats `command`, and `go` if it replaces `go run`. */
+/** Formats `command`, and `go` if dtest can build the program. */
 function formatStart(
-  program: readonly string[],
+  { program, goRun }: { readonly program: readonly string[]; readonly goRun: GoRun | undefined },
   options: readonly Line[],
   from: string,
   joinsOnce: boolean,
 ): readonly Line[] {
-  const goRun = findGoRun(program);
   if (goRun === undefined)
     return formatCommand(program, options, from, joinsOnce ? [joinDelay] : []);
   const words = ['program', ...program.slice(goRun.words.length).map(quote)];

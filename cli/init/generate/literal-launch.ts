@@ -10,6 +10,7 @@ import { type StartSteps, isGiven } from '../sources/given-commands.ts';
 import { type StartCommand, hasPort, isPeerName, toPhrase } from '../sources/settings.ts';
 import { removePrompt } from '../sources/shell.ts';
 import type { StartGroup } from '../sources/start-commands.ts';
+import type { Project } from '../sources/project.ts';
 import { type Line, indent, quote } from './code.ts';
 import { isDataPath } from './generalize.ts';
 import { type GoRun, describeCompiler, findGoRun, formatGoField } from './go-run.ts';
@@ -24,7 +25,7 @@ import {
 import type { NodePorts } from './node-ports.ts';
 
 export interface LiteralSources extends StartSteps {
-  readonly directory: string;
+  readonly project: Project;
   readonly nodePorts: NodePorts;
   /** The ports to which the examples connect. */
   readonly called: readonly number[];
@@ -57,14 +58,15 @@ const homePrefix = /^(?:~|\$\{?HOME\}?)(?=\/)/;
 
 /** Generates `commands`, `nodePorts`, and what is needed to form the cluster. */
 export function generateLiteralLaunch(sources: LiteralSources): Launch {
-  const { directory, group, setup, nodePorts } = sources;
+  const { project, group, setup, nodePorts } = sources;
+  const { directory } = project;
   const from = formatLocations(group);
   const ports = nodePorts.ports.join(', ');
   const isScript = group.length === 1 && scriptCommand.test(group[0]?.source ?? '');
   const lines = group.map(
     (command) => formatCommand(command, group, directory) + (isScript ? keepRunning : ''),
   );
-  const built = replaceGoRun(group, lines);
+  const built = replaceGoRun(findGoRun(group[0], project), lines);
   const commands = group.map((command, at) => ({
     code: `${quote((built?.lines ?? lines)[at] ?? '')},`,
     origin: `From ${command.from}.`,
@@ -74,7 +76,7 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
     origin: `From ${where}.`,
   }));
   const roles = formatRoles(sources);
-  const missing = group.flatMap((command) =>
+  const missing = (built === undefined ? group : []).flatMap((command) =>
     checkProgram(command.program, resolve(directory, findDirectory(directory, command))),
   );
   return {
@@ -109,12 +111,11 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
   };
 }
 
-/** Puts `{program}` in place of `go run`, if all nodes run one package and need no shell. */
+/** Puts `{program}` in place of `go run` or its binary, if all nodes run one package and need no shell. */
 function replaceGoRun(
-  group: StartGroup,
+  goRun: GoRun | undefined,
   lines: readonly string[],
 ): { readonly goRun: GoRun; readonly lines: readonly string[] } | undefined {
-  const goRun = findGoRun(group[0]?.program ?? []);
   if (goRun === undefined) return undefined;
   const replaced = lines.map((line) =>
     `${line} `.replace(`${goRun.words.join(' ')} `, '{program} ').trimEnd(),

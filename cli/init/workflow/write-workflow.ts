@@ -18,7 +18,7 @@ import {
   findBuildCommands,
   findVirtualEnvironment,
   listEnvironmentCommands,
-} from './build-steps.ts';
+} from '../sources/build-steps.ts';
 import { type Workflow, formatWorkflow } from './format-workflow.ts';
 import { chooseStore, exemptFromIgnoring, findRepository, ignoreStore, isIgnored } from './git.ts';
 import { findPackages } from './packages.ts';

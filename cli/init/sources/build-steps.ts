@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
-import type { Project } from '../sources/project.ts';
-import { listShellCommands } from '../sources/shell.ts';
+import type { Project } from './project.ts';
+import { listShellCommands } from './shell.ts';
 
 interface BuildTool {
   /** The file at the root of a project that uses it. */
