@@ -58,7 +58,10 @@ describe('invalid arguments exit with code 254 and an explanation, without a sta
     ['run --world moon', 'expected a world'],
     ['run --junit .', 'expected --junit to name a file, got the directory'],
     ['run --frobnicate', 'expected known flags, got --frobnicate'],
-    ['check', 'expected an argument, file (History files or run directories), got none'],
+    [
+      'check',
+      'expected an argument, file (History files, run directories or names, or latest), got none',
+    ],
     ['check x --keyed perhaps', 'expected --keyed to be one of auto, yes, no, got "perhaps"'],
     ['check x --init', 'expected a value for --init, got none'],
     ['check nowhere.jsonl', 'found nothing at nowhere.jsonl'],
@@ -215,6 +218,17 @@ describe('dtest', () => {
     });
     pipe.stdout.destroy();
     expect((await pipe).stderr).toBe('0');
+  });
+
+  it('looks for `latest` in the configured results directory, whatever the command', async () => {
+    const inside = mkdtempSync(join(directory, 'configured-'));
+    writeFileSync(join(inside, 'dtest.config.json'), '{ "store": "kept" }');
+    for (const command of ['replay', 'remember', 'shrink', 'report'])
+      expect((await inProcess(inside, [command, 'latest'])).stderr).toContain('a name under kept');
+    const run = 'run --world sim --nodes 3 --time 1s --rate 40 --nemesis none --seed 1 --quiet';
+    await inProcess(inside, run.split(' '));
+    const { exitCode, stdout } = await inProcess(inside, ['check', 'latest']);
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining('kept/register-raft/')]);
   });
 
   it('does not ignore a configuration whose name has the wrong case', async () => {

@@ -1,4 +1,5 @@
 import { Args } from '@oclif/core';
+import { existsSync } from 'node:fs';
 import { optimizeLater } from '../../commands/shared/v8-flags.ts';
 import { checkOptions } from '../../commands/check/options.ts';
 import { validateOptions } from '../../plan/options/accept.ts';
@@ -9,6 +10,7 @@ import { optionsAmong } from '../shared/flags.ts';
 import { checkFlags } from './flags.ts';
 import { pickCheckerFlags } from '../../plan/options/option-values.ts';
 import type { CommonFlags } from '../shared/help.ts';
+import { storeOption } from '../../plan/options/store.ts';
 
 export default class Check extends TestCommand {
   static override readonly summary = 'Check existing histories, without a cluster.';
@@ -22,7 +24,7 @@ export default class Check extends TestCommand {
   ].join('\n\n');
 
   static override readonly examples = [
-    '<%= config.bin %> <%= command.id %> store/latest',
+    '<%= config.bin %> <%= command.id %> latest',
     '<%= config.bin %> <%= command.id %> history.jsonl --model cas-register --init 0',
     '<%= config.bin %> <%= command.id %> history.edn --checker list-append --consistency serializable',
     '<%= config.bin %> <%= command.id %> calls.csv --explain-input',
@@ -40,7 +42,10 @@ export default class Check extends TestCommand {
   static override readonly strict = false;
 
   static override readonly args = {
-    file: Args.string({ required: true, description: 'History files or run directories.' }),
+    file: Args.string({
+      required: true,
+      description: 'History files, run directories or names, or latest.',
+    }),
   };
 
   static override readonly flags = checkFlags;
@@ -59,7 +64,7 @@ export default class Check extends TestCommand {
 
   protected async test(publisher: Publisher): Promise<TestOutcome | null> {
     const { argv, flags } = await this.parse(Check);
-    const files = argv as string[];
+    const files = await locateRuns(argv as string[]);
     const reading = validateOptions(checkOptions, optionsAmong(checkOptions, flags));
     if (flags['write-mapping']) {
       const { writeMapping } = await import('./write-mapping.ts');
@@ -101,4 +106,17 @@ export default class Check extends TestCommand {
       command: this.typed(),
     });
   }
+}
+
+/** An argument that is no path may name a run in the results directory, as it does for `dtest replay`. */
+async function locateRuns(names: readonly string[]): Promise<readonly string[]> {
+  const isPath = (name: string): boolean => name === '-' || existsSync(name);
+  if (names.every(isPath)) return names;
+  const { formatPath, loadProject } = await import('../shared/project.ts');
+  const { locateResult } = await import('../../results/kinds.ts');
+  const { store = storeOption.default } = (await loadProject()).flags;
+  return names.map((name) => {
+    const saved = isPath(name) ? undefined : locateResult(store, name);
+    return saved === undefined ? name : formatPath(saved.path);
+  });
 }

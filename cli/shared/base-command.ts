@@ -1,4 +1,4 @@
-import { Command, ux } from '@oclif/core';
+import { Command, type Interfaces, ux } from '@oclif/core';
 import { getOs } from '../../core/host/platform.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
@@ -7,6 +7,7 @@ import { maskSecrets } from '../../core/secrets/mask.ts';
 import { wantsColor } from './color.ts';
 import { repeatListFlags } from './list-flags.ts';
 import { type CommandOutcome, formatJson } from './outcome.ts';
+import { isSpecified } from './given-options.ts';
 
 /** The flags of simulating commands that name a file or a directory, besides the system. */
 const pathFlags = ['store', 'resume', 'nemesis-file', 'junit', 'markdown', 'html'];
@@ -21,6 +22,24 @@ export abstract class BaseCommand extends Command {
   protected override init(): Promise<unknown> {
     this.argv = repeatListFlags(this.argv, { ...this.ctor.flags });
     return super.init();
+  }
+
+  /** The project's configuration sets the default of `--store`, so that `latest` is the same run in every command. */
+  protected override async parse<
+    Flags extends Record<string, unknown>,
+    Base extends Record<string, unknown>,
+    Args extends Record<string, unknown>,
+  >(
+    options?: Interfaces.Input<Flags, Base, Args>,
+    argv?: string[],
+  ): Promise<Interfaces.ParserOutput<Flags, Base, Args>> {
+    const line = await super.parse(options, argv);
+    if (!('store' in { ...this.ctor.flags }) || isSpecified(line, 'store')) return line;
+    const { loadProject } = await import('./project.ts');
+    const { store } = (await loadProject()).flags;
+    if (store === undefined) return line;
+    const metadata = { flags: { ...line.metadata.flags, store: { setFromDefault: false } } };
+    return { ...line, flags: { ...line.flags, store }, metadata };
   }
 
   override log(text = ''): void {
@@ -65,7 +84,7 @@ export abstract class BaseCommand extends Command {
     const { moveToContainer } = await import('./container/move.ts');
     const { args, flags } = await this.parse<
       Record<string, unknown>,
-      object,
+      Record<string, unknown>,
       Record<string, unknown>
     >(this.ctor);
     const paths = [

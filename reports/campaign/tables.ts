@@ -93,14 +93,16 @@ export function formatSeedRange({ seeds, shard }: CampaignSummary): string {
   return `seeds ${seeds}${shard === undefined ? '' : `, shard ${shard}`}`;
 }
 
-/** Describes a combination: `register on raft, kill, reads local`. */
+/** Describes a combination: `register on raft (faults kill; reads local)`. */
 export function describeCombination({
   workload,
   system,
   nemesis,
   settings,
 }: CombinationSummary): string {
-  return [`${workload} on ${system}`, nemesis, settings].filter((part) => part !== '').join(', ');
+  const faults = nemesis === 'none' ? 'no faults' : nemesis && `faults ${nemesis}`;
+  const variant = [faults, settings].filter((part) => part !== '').join('; ');
+  return `${workload} on ${system}${variant && ` (${variant})`}`;
 }
 
 /** Names the cause that the runs of a group share. */

@@ -38,7 +38,8 @@ export function formatConfigurationPage(): string {
     formatList([
       `\`campaign\`, \`bench\` and \`try\` take the keys that describe the system: ${listKeys('system')}. So does \`explore\`, except for \`system\`, \`nodes\` and \`timeout\`.`,
       `All four take the keys that state the guarantee: ${listKeys('promise')}.`,
-      '`try` also takes `world`. `bench` also takes `time`, `seed`, `store`, and any `world` but `sim`.',
+      '`try` also takes `world`. `bench` also takes `time`, `seed`, and any `world` but `sim`.',
+      'Every command that saves or opens results takes `store`.',
     ]),
     'A saved run, a bug file and a resumed campaign keep the options that they began with.',
     '## Default system',
