@@ -136,6 +136,7 @@ export type { MergeOptions, MergeStep } from './commands/campaign/merge/merge.ts
 export type { CompareOptions, CompareResult } from './commands/bench/compare/command/compare.ts';
 export type { CampaignStep } from './commands/campaign/simulate-seeds.ts';
 export { type DtestConfig, defineConfig } from './plan/define-config.ts';
+export { type TestResult, assertPassed } from './reports/assert-passed.ts';
 export { UsageError } from './core/failure.ts';
 export { type NemesisDefinition, defineNemesis } from './systems/custom/faults/define-nemesis.ts';
 export type { NemesisContext, NemesisNode } from './systems/custom/faults/nemesis-context.ts';

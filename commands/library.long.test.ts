@@ -1,11 +1,36 @@
 import { describe, expect, it } from 'vitest';
 import { findSeed } from '../core/testing/find-seed.ts';
 import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
-import { UsageError, check, replay, run, shrink } from '../index.ts';
+import { UsageError, assertPassed, campaign, check, replay, run, shrink } from '../index.ts';
 
 const store = createSuiteDirectory();
 
 const small = { world: 'sim', nodes: 3, rate: 40, time: '3s', nemesis: 'none', seed: 5 } as const;
+
+describe('assertPassed', () => {
+  it('accepts a valid run, but not one that missed a threshold, nor its replay', async () => {
+    assertPassed(await run({ ...small, store }));
+    const slow = await run({ ...small, store, threshold: ['p99<1us'] });
+    expect(() => assertPassed(slow)).toThrow(/threshold p99<1us \(measured/u);
+    const replayed = await replay({ run: slow.path, store });
+    expect(() => assertPassed(replayed)).toThrow(/threshold p99<1us/u);
+  });
+
+  it('throws the story of an invalid run, and the violation of its check and its campaign', async () => {
+    const options = { world: 'sim', time: '1s', rate: 500, reads: 'local', store } as const;
+    const failed = await run({ ...options, seed: 7 });
+    expect(() => assertPassed(failed)).toThrow(/^✗ INVALID .*stale read[^]*✗ +\d+\. [^]*report: /u);
+    const checked = await check(failed.path);
+    expect(() => assertPassed(checked)).toThrow(/stale read/u);
+    const summary = await campaign({ ...options, systems: 'raft', seeds: '7', workers: 1 });
+    expect(() => assertPassed(summary)).toThrow(/in seed 7: .*stale read/u);
+  });
+
+  it('rejects an unknown verdict, and a promise that was not awaited', () => {
+    expect(() => assertPassed({ valid: 'unknown', reason: 'too little' })).toThrow('too little');
+    expect(() => assertPassed(Promise.resolve() as never)).toThrow('is an `await` missing?');
+  });
+});
 
 describe('run', () => {
   it('returns the verdict, its reason and the statistics, and saves the run', async () => {

@@ -74,11 +74,10 @@ export default class Bench extends TestCommand {
     const { createBenchOutcome } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeBench } = await import('./progress.ts');
-    const { time, seed, store, world } = project.flags;
+    const { time, seed, world } = project.flags;
     const options = {
       time,
       seed,
-      store,
       // A project may run its tests in the simulator, but virtual time cannot be benchmarked.
       world:
         typeof world === 'string' && isWorldName(world) && worldTraits[world].hasVirtualTime
@@ -98,7 +97,6 @@ export default class Bench extends TestCommand {
       (progress) =>
         benchConfigured({ ...options, systems, ...progress }, project.test).catch(project.blame),
     );
-    const isGated = options.failOn !== undefined;
-    return createBenchOutcome(finished, { isGated, verbose });
+    return createBenchOutcome(finished, { verbose });
   }
 }

@@ -25,12 +25,7 @@ import { buildCases } from '../../reports/junit.ts';
 import { formatClassName, junitDocument } from '../../reports/junit-document.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { withNodeNames } from '../../reports/node-names.ts';
-import {
-  type Outcome,
-  exitCodeAfterFailedWrite,
-  exitCodeOf,
-  exitCodes,
-} from '../../core/verdict/exit-codes.ts';
+import { type Outcome } from '../../core/verdict/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
 import { runNotices } from '../shared/ci/notices.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
@@ -49,12 +44,9 @@ export function createReplayOutcome(
   // The reports for CI must not show the failure of a run that has only known bugs.
   const isExcused = worst?.valid === 'invalid' && valid !== 'invalid';
   const run = worst === undefined || isExcused ? undefined : withNodeNames(worst.run);
-  const met = runs.every(({ thresholds }) => thresholds.every((each) => each.met));
-  const isSaved = runs.every(({ exitCode }) => exitCode !== exitCodes.error);
-  const exitCode = exitCodeOf(valid, met);
   const report = { replayed, run, command };
   const outcome = {
-    exitCode: isSaved ? exitCode : exitCodeAfterFailedWrite(exitCode),
+    exitCode: replayed.exitCode,
     reason: reason ?? (times === 1 ? run?.results.reason : undefined) ?? formatRate(replayed),
   };
   const document = createReplayDocument(report, outcome);

@@ -9,7 +9,7 @@ import { compareSubjects, renderReport } from '../../commands/bench/run/render.t
 import { benchToSide } from '../../commands/bench/compare/bench-side.ts';
 import { formatHeadline } from '../../reports/headline.ts';
 import { createBenchDocument } from '../bench/document.ts';
-import { getBenchOutcome } from '../bench/output.ts';
+import { getBenchOutcome } from '../../reports/benchmark/outcome.ts';
 import { formatBrief } from '../../reports/document/blocks.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
 

@@ -50,6 +50,8 @@ export interface CheckResult {
    * The combined verdict of all files. A file that was unreadable or skipped counts as `unknown`.
    */
   readonly valid: Validity;
+  /** The summary of the first file that has that verdict, or why it could not be read. */
+  readonly reason: string;
   /**
    * The results in argument order. After an abort, the last entry is the file that was being
    * checked.
@@ -59,9 +61,10 @@ export interface CheckResult {
 
 /**
  * Checks each history separately. If the only history is unreadable, it rejects. With several
- * histories, it reports the unreadable ones in the result and checks the others.
+ * histories, it reports the unreadable ones in the result and checks the others. A string is the path of one.
  */
-export async function check({ onChecked, ...call }: CheckOptions): Promise<CheckResult> {
+export async function check(input: CheckOptions | string): Promise<CheckResult> {
+  const { onChecked, ...call }: CheckOptions = typeof input === 'string' ? { files: input } : input;
   return await checkEach(call, async (checked, { source, settings }) => {
     if (onChecked === undefined) return;
     const selection = await resolveCheckerRequest(source, settings);
@@ -151,7 +154,13 @@ function checkJoined(files: readonly CheckedFile[], work: CheckState): Promise<C
 function combineResults(wanted: number, files: CheckResult['files']): CheckResult {
   const verdicts = files.flatMap((file) => ('verdict' in file ? [file.verdict.valid] : []));
   const isComplete = verdicts.length === wanted;
-  return { valid: mergeValidity(isComplete ? verdicts : [...verdicts, 'unknown']), files };
+  const valid = mergeValidity(isComplete ? verdicts : [...verdicts, 'unknown']);
+  const [reason = 'the check ended before its last file'] = files.flatMap((file) => {
+    if ('error' in file) return valid === 'unknown' ? file.error : [];
+    const name = wanted > 1 ? `${file.file}: ` : '';
+    return file.verdict.valid === valid ? `${name}${file.verdict.summary}` : [];
+  });
+  return { valid, reason, files };
 }
 
 interface CheckState extends Session {

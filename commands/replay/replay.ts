@@ -36,6 +36,7 @@ import {
   isConfirmed,
 } from '../shared/bugs/confirmation.ts';
 import { isForeignHistory } from '../../results/kinds.ts';
+import { exitCodeAfterFailedWrite, exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { openCopiedHistory } from './copied-history.ts';
 import { openFile } from './history-source.ts';
 import { type ReplayChoices, findHistoryOption, replayOptions } from './options.ts';
@@ -57,6 +58,8 @@ export interface ReplayOptions extends Given<typeof replayOptions>, ProgressOpti
 export interface ReplayResult {
   /** The worst verdict of all runs, or `unknown` if they passed but did not repeat the whole record. */
   readonly valid: Validity;
+  /** The exit code of `dtest replay`, which also tells a missed threshold. */
+  readonly exitCode: number;
   /** Why the verdict is not that of the runs, or what it means for the bug. Absent if the runs say it all. */
   readonly reason?: string;
   /** The number of runs, including the simulated ones that only served to confirm a fix and are not in `runs`. */
@@ -150,6 +153,7 @@ async function replayInWorld(
     notes.push(...(await markAsFixed(source)));
   return {
     valid,
+    exitCode: chooseExitCode(valid, runs),
     ...(reason !== undefined && { reason }),
     times,
     failures,
@@ -163,6 +167,13 @@ async function replayInWorld(
     notes,
     runs,
   };
+}
+
+function chooseExitCode(valid: Validity, runs: readonly RunResult[]): number {
+  const areMet = runs.every(({ thresholds }) => thresholds.every(({ met }) => met));
+  const isSaved = runs.every(({ exitCode }) => exitCode !== exitCodes.error);
+  const exitCode = exitCodeOf(valid, areMet);
+  return isSaved ? exitCode : exitCodeAfterFailedWrite(exitCode);
 }
 
 async function openSeries(

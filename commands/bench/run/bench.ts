@@ -22,6 +22,8 @@ import { withLocalFallback } from '../../shared/runs/local-fallback.ts';
 import { RunAborted } from '../../shared/runs/saved-run.ts';
 import type { WorldChooser } from '../../../plan/worlds/worlds.ts';
 import { removeLeftovers } from '../../../plan/worlds/clean-worlds.ts';
+import type { Outcome } from '../../../core/verdict/exit-codes.ts';
+import { getBenchOutcome } from '../../../reports/benchmark/outcome.ts';
 import { type Baseline, openBaseline } from './baseline.ts';
 import { estimateDuration, formatHeading } from './estimate.ts';
 import { executeBench, listPlannedCells } from './execute.ts';
@@ -41,7 +43,7 @@ import { type BenchEnvironment, resolveEnvironment } from './environment.ts';
 export interface BenchOptions extends Given<typeof benchOptions>, ProgressOptions<BenchStep> {}
 
 /** The result of a benchmark. Its metrics are also saved as `bench.json`. */
-export interface BenchResult extends Bench {
+export interface BenchResult extends Bench, Outcome {
   /** The benchmark's directory. */
   readonly path: string;
   /** The worst verdict of all rounds, and at best `unknown` if some were not measured. */
@@ -97,7 +99,7 @@ async function benchInWorld(
     baseline,
   });
   const interrupted = signal.aborted;
-  return {
+  const finished = {
     ...measured,
     path: directory.path,
     valid: decideBench(measured).valid,
@@ -105,6 +107,7 @@ async function benchInWorld(
     notDrawn: await renderReport(measured, directory, options.margin),
     interrupted,
   };
+  return { ...finished, ...getBenchOutcome(finished, options.failOn !== undefined) };
 }
 
 function applyPreset(given: Given<typeof benchOptions>): ResolvedBenchOptions {
