@@ -12,7 +12,7 @@ export default class Remember extends BaseCommand {
   static override readonly description = [
     'dtest searches for a plan that shows the bug often, measures its rate, and writes both to dtest-bugs/ beside the system file. Run it before you fix the bug, and commit the file.',
     'Campaigns then list the bug as known, and do not fail because of it. After the fix, `dtest replay FILE` confirms that the bug is gone, and turns the file into a regression test.',
-    'Many bugs show only as a wrong result or an outage. Such a file covers every failure with that symptom after the classes of faults that the bug needs. With --log-line, it covers only runs in which your program logs that text. A doubt can be remembered too.',
+    'Many bugs show only as a wrong result or an outage. Such a file covers every failure with that symptom after the classes of faults that the bug needs. With --log-line, it covers only runs in which your program logs that text. If that would cover every wrong result, the file excuses nothing, and only becomes a test. A doubt can be remembered too.',
     'Ctrl-C keeps what has been measured so far. The exit code is 0 if the file was written.',
   ].join('\n\n');
 

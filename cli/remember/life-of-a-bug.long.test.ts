@@ -124,16 +124,33 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     expect(listBugs(await campaign(flags))).toContain('new wrong result');
   });
 
+  it('that needs no fault is never excused, and becomes a test within the budget of a campaign', async () => {
+    const flags = '--nemesis none --seeds 1..6';
+    build('DROP_ONE_IN=2');
+    await campaign(flags);
+    const { path, bug } = await json<RememberResult>('remember --budget 8');
+    expect(bug).toMatchObject({ schema: 3, status: 'open' });
+    expect(listBugs(await campaign(flags))).toEqual(['new wrong result', 'open wrong result']);
+
+    build('EDITED');
+    expect((await replay(path)).valid).toBe('valid');
+    expect(await campaign(flags)).toMatchObject({
+      valid: 'valid',
+      bugs: [{ status: 'fixed', regression: { passes: 3 } }],
+    });
+    build('DROP_ONE_IN=2');
+    expect(listBugs(await campaign(`${flags} --fail-fast`))).toEqual(['returned wrong result']);
+  });
+
   it('is replayed by the command that remember prints, also if its system file needs naming', async () => {
     build('DROP_ONE_IN=1');
     const system = writeSystem('store/nested/journal', "'../../journal'");
     await dtest(`campaign --systems ./${system} ${load} --nemesis none --seeds 1..2`);
-    const refused = await dtest('remember --budget 4');
-    expect([refused.exitCode, refused.stderr]).toEqual([
-      254,
-      expect.stringContaining('would cover every wrong result'),
-    ]);
-    const { confirmCommand } = await json<RememberResult>('remember --budget 4 --log-line cache');
+    const open = await json<RememberResult>('remember --budget 4');
+    const { confirmCommand, path } = await json<RememberResult>(
+      'remember --budget 4 --log-line cache',
+    );
+    expect([open.bug.status, path]).toEqual(['open', open.path]);
     expect(confirmCommand).toContain('--system');
     expect((await dtest(confirmCommand.replace('dtest ', ''))).exitCode).toBe(1);
   });

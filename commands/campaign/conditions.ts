@@ -86,7 +86,7 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
     bugs.flatMap(({ title, regression }) =>
       regression === undefined || isPassed(regression)
         ? []
-        : `the regression test of a fixed bug (${title}) did not finish: ${regression.problem ?? `${count(regression.passes)} of ${plural(regression.needed, 'run')} passed`}`,
+        : `the regression test of a fixed bug (${title}) did not finish: ${regression.problem ?? 'no run of its plan has passed'}`,
     ),
   ),
   forbidGap(

@@ -86,7 +86,7 @@ export function addRegression(
   regressions.set(line.key, line);
   unconfirmed.settleTest(line.key);
   const { suspect } = line;
-  if (suspect !== undefined) bugs.addRegressionRun(suspect.line, suspect.command, suspect.path);
+  if (suspect !== undefined) bugs.addRegressionRun(line.key, suspect);
 }
 
 function runKey({ combination, seed }: RunId) {

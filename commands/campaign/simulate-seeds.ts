@@ -4,9 +4,8 @@ import { startProgressFile } from '../../results/progress-file.ts';
 import type { PoolSize } from '../shared/executor/paying-threads.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { examineBugs } from './bugs/examine-bugs.ts';
-import { listRegressionTests } from './bugs/regressions.ts';
 import { saveRates } from './bugs/save-rates.ts';
-import { testFixedBugs } from './bugs/test-fixed-bugs.ts';
+import { listTestsOf, testFixedBugs } from './bugs/test-fixed-bugs.ts';
 import type { QueuedRuns } from './queue/queued-runs.ts';
 import type { RunId } from './run-order.ts';
 import { type CompletedRuns, assertReproducible } from './saved-progress.ts';
@@ -127,7 +126,7 @@ export async function simulateSeeds(
     bugs,
     unconfirmed,
     regressions,
-    regressionTests: listRegressionTests(bugs.scopes, request.shard),
+    regressionTests: listTestsOf(request),
     workers: remote === null ? pool.countWorkers() : countThreads(remote.workers()),
     totals: countRunsPerCombination(request),
     elapsedMs: earlierMs + timeLimit.elapsedMs,
@@ -247,7 +246,8 @@ async function runRemaining(
   });
   // After an error in one step, the later ones still confirm and save what has been found.
   await timeLimit.bound(async () => {
-    const executors = { pool: localPool, stop, unwritten, onUnconfirmed: intake.addUnconfirmed };
+    const { addUnconfirmed: onUnconfirmed } = intake;
+    const executors = { pool: localPool, stop, timeLimit, unwritten, onUnconfirmed };
     await testFixedBugs(request, executors, progress).catch(stop.fail);
     const options = { signal: stop.signal, ...intake.listeners };
     await pool.simulateAll(remainingJobs(request, done), options).catch(stop.fail);

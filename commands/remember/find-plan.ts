@@ -35,10 +35,15 @@ const firstSeeds = { comparing: 1_000_000_000, measuring: 2_000_000_000 };
  */
 export function chooseRate(measured: MeasuredPlan, fallback: MeasuredPlan): MeasuredPlan {
   if (measured.failures > 0) return measured;
-  const own = { ...measured, failures: 1, times: measured.times + 1, isSelected: true } as const;
+  const own = countSavedFailure(measured);
   const knowsMore = hasKnownRate(fallback) || fallback.times > own.times;
   if (!knowsMore || fallback.isBred === true) return own;
   return { ...fallback, times: fallback.times + measured.times };
+}
+
+/** Adds the saved run to counts that have no failure. */
+export function countSavedFailure(measured: MeasuredPlan): MeasuredPlan {
+  return { ...measured, failures: 1, times: measured.times + 1, isSelected: true };
 }
 
 /** Measures the best candidate. Its `failures` are 0 if the bug did not recur. */

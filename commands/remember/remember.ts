@@ -11,7 +11,9 @@ import {
   coversEveryWrongResult,
   findRemembered,
   formatPattern,
+  isCertain,
   isKnown,
+  mayBeSeveralBugs,
 } from '../../diagnosis/bugs/matching.ts';
 import { type RunBug, isUnexplained, listBugsAndDoubts } from '../../diagnosis/bugs/run-bugs.ts';
 import { formatBugAddress } from '../../reports/replay-command.ts';
@@ -28,6 +30,7 @@ import { assertValuesTrusted } from '../shared/saved-data/trust.ts';
 import {
   type BugFile,
   type BugRecord,
+  chooseSchema,
   parseLogLine,
   writeBugFile,
 } from '../shared/bugs/bug-file.ts';
@@ -37,11 +40,16 @@ import {
   readRates,
   selectRates,
 } from '../shared/bugs/campaign-rates.ts';
-import { chooseRate } from './find-plan.ts';
+import { chooseRate, countSavedFailure } from './find-plan.ts';
 import { type RememberStep, measureBug } from './measure-bug.ts';
 import type { MeasuredPlan } from '../shared/bugs/measured-plan.ts';
 import { rememberOptions } from '../shared/bugs/options.ts';
-import { chooseBugPath, nameSystem, readProjectBugs } from '../shared/bugs/project-bugs.ts';
+import {
+  chooseBugPath,
+  formatFileIdentity,
+  nameSystem,
+  readProjectBugs,
+} from '../shared/bugs/project-bugs.ts';
 import { formatConfirmCommand } from '../shared/bugs/replay-arguments.ts';
 import { addLogLines, findScope, parseBugAddress, selectBug } from '../shared/bugs/saved-bug.ts';
 import { isSamePlan } from '../shared/bugs/seed-plan.ts';
@@ -70,7 +78,7 @@ export interface RememberResult {
 
 /**
  * Writes a file for the bug of a failed run, with a plan that shows it often. Campaigns then report the
- * bug as known, and `replay` confirms its fix. If aborted, it keeps what it has measured so far.
+ * bug as known, unless that could hide any other, and `replay` confirms its fix. If aborted, it keeps what it has measured so far.
  */
 export async function remember(call: RememberOptions = {}): Promise<RememberResult> {
   const { run = 'latest', signal, onProgress, onNote, ...given } = call;
@@ -90,38 +98,49 @@ export async function remember(call: RememberOptions = {}): Promise<RememberResu
   const covering = findEarlierFile(files, bug, logLine);
   const remembered = files.filter((each) => each !== covering);
   const draft = draftPattern(bug, { earlier: covering, logLine, rates, remembered });
-  rejectTooWide(draft, saved);
 
   onNote?.(`dtest remember ${saved.directory.path} · ${bug.title}`);
   const subject = { saved, plan, parts, bug, pattern: draft, remembered };
   const progress = { signal, onProgress, onNote };
   const { measured, needs, notes } = await measureBug(subject, options, progress);
   const pattern = { ...draft, needs };
-  rejectTooWide(pattern, saved);
-  const earlier = files.find((each) => formatPattern(each) === formatPattern(pattern)) ?? covering;
+  const isTooWide = coversEveryWrongResult(pattern);
+  const updated = isTooWide
+    ? undefined
+    : (files.find((each) => hasSamePattern(each, pattern)) ?? covering);
   // The campaign has counted the runs with and without a new log line alike.
   const counted = pattern.logLine === covering?.logLine ? rates : undefined;
-  const kept = earlier?.logLine === pattern.logLine ? earlier : undefined;
+  const kept = updated?.logLine === pattern.logLine ? updated : undefined;
   const fallback = findFallbackPlan(bug, pattern, {
     kept,
     rates,
     isCounted: counted !== undefined,
   });
+  const chosen = choosePlan(measured, fallback, pattern);
+  // A bug that has not been seen again may be gone, and its file would then only hide others.
+  const status =
+    isTooWide || (measured.failures === 0 && fallback === undefined) ? 'open' : 'known';
+  const origin = `${saved.test.startedAt}#${address.bugNumber ?? 1}`;
+  const identity = formatFileIdentity({ ...pattern, plan: chosen });
+  const earlier =
+    updated ??
+    files.find((each) => formatFileIdentity(each) === identity) ??
+    files.find((each) => each.status === 'open' && each.measured.run === origin);
   const record: BugRecord = {
-    schema: 2,
+    schema: chooseSchema(status),
     title: earlier?.title ?? bug.title,
-    status: 'known',
+    status,
     note: options.note ?? earlier?.note ?? '',
     system: nameSystem(system),
     settings: scope.settings,
     identity: pattern.identity,
     ...(needs && { needs }),
     ...(pattern.logLine !== undefined && { logLine: pattern.logLine }),
-    plan: choosePlan(measured, fallback, pattern),
+    plan: chosen,
     campaigns: mergeRates(kept, counted),
-    measured: describeMeasurement(),
+    measured: { ...describeMeasurement(), ...(status === 'open' && { run: origin }) },
   };
-  const file = { ...record, path: earlier?.path ?? chooseFreePath(chooseBugPath(scope, pattern)) };
+  const file = { ...record, path: earlier?.path ?? chooseFreePath(chooseBugPath(scope, record)) };
   await writeBugFile(file);
   return {
     path: file.path,
@@ -129,11 +148,19 @@ export async function remember(call: RememberOptions = {}): Promise<RememberResu
     isNew: earlier === undefined,
     runsToConfirm: countPassesToConfirm(file.plan),
     confirmCommand: formatConfirmCommand(file, system, plan),
-    notes: [...notes, ...listRemarks(file, earlier, measured), ...listOtherBugs(saved, bug)],
+    notes: [
+      ...notes,
+      ...listRemarks(file, earlier, measured),
+      ...listLookalikes(file, files, bug),
+      ...listOtherBugs(saved, bug),
+    ],
   };
 }
 
-/** Finds the file to update. A log line makes a known bug exact, but tells this bug from a fixed one, and from one with another line. */
+/**
+ * Finds the file to update. A log line makes a known bug exact, but tells this bug from a fixed one, and from
+ * one with another line. A regression test is not given up for a failure that only has its symptom.
+ */
 function findEarlierFile(
   files: readonly BugFile[],
   bug: RunBug,
@@ -143,7 +170,13 @@ function findEarlierFile(
     logLine === undefined ||
     file.logLine === logLine ||
     (file.logLine === undefined && file.status === 'known');
-  return findRemembered(files.filter(mayBeOwn), bug);
+  const isReplaceable = (file: BugFile): boolean => file.status === 'known' || isCertain(file, bug);
+  return findRemembered(files.filter(mayBeOwn).filter(isReplaceable), bug);
+}
+
+function hasSamePattern(file: BugFile, pattern: BugPattern): boolean {
+  const isReplaceable = file.status === 'known' || !mayBeSeveralBugs(pattern);
+  return isReplaceable && formatPattern(file) === formatPattern(pattern);
 }
 
 interface PatternSources {
@@ -175,13 +208,6 @@ function draftPattern(bug: RunBug, sources: PatternSources): BugPattern {
     ...(isCounted ? [rates?.needs, earlier?.needs] : []),
   ];
   return { ...pattern, needs: intersectClasses(...seen.filter((each) => each !== undefined)) };
-}
-
-function rejectTooWide(pattern: BugPattern, { directory }: SavedRun): void {
-  if (!coversEveryWrongResult(pattern)) return;
-  throw new UsageError(
-    `expected a bug that can be told from others, but this one needs no particular fault, so its file would cover every wrong result; add --log-line with a text that your program logs when it occurs, or fix it and confirm that with dtest replay ${shellQuote(directory.path)}`,
-  );
 }
 
 function requireBug(saved: SavedRun, bugNumber: number | undefined): RunBug {
@@ -234,11 +260,9 @@ function choosePlan(
 ): MeasuredPlan {
   if (fallback !== undefined) return chooseRate(measured, fallback);
   if (measured.failures > 0) return measured;
-  const runs = plural(measured.times, 'run');
+  if (logLine === undefined) return countSavedFailure(measured);
   throw new UsageError(
-    logLine === undefined
-      ? `expected the bug to recur, so that its rate is known, but it did in 0 of ${runs}; remember it before you fix it, or raise --budget`
-      : `expected a run that fails and logs ${JSON.stringify(logLine)}, but found none in ${runs}; check that your program prints this text when the bug occurs, or raise --budget`,
+    `expected a run that fails and logs ${JSON.stringify(logLine)}, but found none in ${plural(measured.times, 'run')}; check that your program prints this text when the bug occurs, or raise --budget`,
   );
 }
 
@@ -260,7 +284,8 @@ function listRemarks(
   measured: MeasuredPlan,
 ): string[] {
   const remarks: string[] = [];
-  if (earlier?.status === 'fixed') remarks.push('it was marked as fixed, and is now known again');
+  if (earlier?.status === 'fixed')
+    remarks.push(`it was marked as fixed, and is now ${file.status} again`);
   if (measured.failures === 0) {
     const consequence = hasKnownRate(file.plan)
       ? 'the file has the plan from before, and those runs lower its rate'
@@ -271,12 +296,18 @@ function listRemarks(
         : `it did not recur in ${plural(measured.times, 'run')}`;
     remarks.push(`${missed}, so ${consequence}`);
   }
-  if (file.campaigns.length === 0) {
+  if (file.status === 'known' && file.campaigns.length === 0) {
     remarks.push(
       'no campaign has counted this bug, so a campaign cannot tell whether the bug becomes more frequent; remember a run of your campaign too',
     );
   }
   return remarks;
+}
+
+function listLookalikes(own: BugFile, files: readonly BugFile[], bug: RunBug): string[] {
+  return files
+    .filter((file) => file.path !== own.path && file.status === 'fixed' && covers(file, bug))
+    .map(({ path }) => `a fixed bug has the same symptom, and keeps its test: ${path}`);
 }
 
 function listOtherBugs({ results, directory }: SavedRun, bug: RunBug): string[] {

@@ -112,13 +112,13 @@ function describeOutcome(followed: FollowedBug, bug: ReplayedBug): string | unde
 }
 
 /**
- * Turns a known bug into a regression test. If that were a further step for the user, forgetting it
+ * Turns a known or open bug into a regression test. If that were a further step for the user, forgetting it
  * would let the bug return as a known one. A fix by a flag is not in the project, and marks nothing.
  */
 export async function markAsFixed(source: ReplaySource): Promise<string[]> {
   const { followed, isChanged, parts, plan } = source;
   const file = followed?.file ?? followed?.coveringFile;
-  if (file?.status !== 'known' || isChanged === true) return [];
+  if (file === undefined || file.status === 'fixed' || isChanged === true) return [];
   if (followed?.file === undefined)
     return [`to make it a regression test, run ${formatConfirmCommand(file, parts.system, plan)}`];
   try {

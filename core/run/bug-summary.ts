@@ -10,9 +10,18 @@ import type { Bug } from '../verdict/bug.ts';
  * - `more-frequent`: it is known, but clearly more frequent than its file says, so a new bug may hide in it.
  * - `known`: its file says that it is known.
  * - `gone`: it is known, and its absence from this campaign is unlikely to be chance.
+ * - `open`: its file excuses nothing, so its failures are listed as new.
  * - `fixed`: it is fixed, and no run showed it.
  */
-export const bugStatuses = ['new', 'returned', 'more-frequent', 'known', 'gone', 'fixed'] as const;
+export const bugStatuses = [
+  'new',
+  'returned',
+  'more-frequent',
+  'known',
+  'gone',
+  'open',
+  'fixed',
+] as const;
 
 export type BugStatus = (typeof bugStatuses)[number];
 
@@ -80,6 +89,7 @@ export interface BugExample {
 /** The runs of a fixed bug's own plan. */
 export interface RegressionSummary {
   readonly passes: number;
+  /** The passes that would confirm its fix. A campaign runs only as many as its share of the budget allows. */
   readonly needed: number;
   /** The probability that the bug is back and missed that many runs. It is 1 if dtest cannot bound that. */
   readonly chance: number;
@@ -103,7 +113,7 @@ export function isFailing({ status }: Pick<BugSummary, 'status'>): boolean {
   return status === 'new' || status === 'returned' || status === 'more-frequent';
 }
 
-/** Whether a regression test has shown that its bug is still fixed. */
-export function isPassed({ passes, needed, problem }: RegressionSummary): boolean {
-  return passes >= needed && problem === undefined;
+/** Whether a regression test has finished without a sign of its bug. */
+export function isPassed({ passes, problem }: RegressionSummary): boolean {
+  return passes > 0 && problem === undefined;
 }

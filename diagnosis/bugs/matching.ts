@@ -20,8 +20,8 @@ export interface BugPattern extends Bug {
 }
 
 export interface RememberedBug extends BugPattern {
-  /** A `known` bug does not fail a campaign. A `fixed` one is a regression test. */
-  readonly status: 'known' | 'fixed';
+  /** A `known` bug does not fail a campaign. An `open` one excuses nothing. A `fixed` one is a regression test. */
+  readonly status: 'known' | 'open' | 'fixed';
 }
 
 /** Returns a string that is equal exactly for patterns that cover the same failures. */
@@ -38,10 +38,16 @@ export function covers(pattern: BugPattern, bug: ShownBug): boolean {
     : bug.logLines?.includes(logLine) === true;
 }
 
-/** With such a file, no campaign could fail for a wrong result. */
-export function coversEveryWrongResult({ identity, needs, logLine }: BugPattern): boolean {
+/** If such a bug were known, no campaign could fail for a wrong result. */
+export function coversEveryWrongResult(pattern: BugPattern): boolean {
+  const { identity, needs, logLine, symptoms } = pattern;
   const isSymptom = isSameBug({ identity }, { identity: { failure: signatures.wrongResult } });
-  return isSymptom && needs?.length === 0 && logLine === undefined;
+  return isSymptom && needs?.length === 0 && (logLine ?? symptoms) === undefined;
+}
+
+/** Whether several bugs can have this pattern, so that only their plans tell their files apart. */
+export function mayBeSeveralBugs({ needs, logLine }: BugPattern): boolean {
+  return needs !== undefined && logLine === undefined;
 }
 
 function hasIdentityOf(pattern: BugPattern, bug: ShownBug): boolean {
@@ -85,7 +91,12 @@ export function findRemembered<File extends RememberedBug>(
     const ranks = rank(one);
     return rank(other).reduce((order, each, at) => order || each - (ranks[at] ?? 0), 0);
   };
-  return files.filter((file) => covers(file, bug)).sort(compare)[0];
+  return files.filter((file) => claimsFailures(file) && covers(file, bug)).sort(compare)[0];
+}
+
+/** Any other file says too little about a failure, which is then new. Only its own plan finds its bug. */
+function claimsFailures(file: RememberedBug): boolean {
+  return file.status === 'known' || (file.status === 'fixed' && !coversEveryWrongResult(file));
 }
 
 function hasSymptom({ symptom }: ShownBug, wanted: BugSymptom | undefined): boolean {

@@ -25,6 +25,7 @@ export const statusLabels: Readonly<Record<BugStatus, string>> = {
   'more-frequent': 'known, but more frequent',
   known: 'known',
   gone: 'known, but not seen',
+  open: 'open',
   fixed: 'fixed',
 };
 
@@ -44,7 +45,8 @@ export function labelBug(bug: BugSummary, all: readonly BugSummary[]): string {
 }
 
 /** Says how many runs showed a bug: `7 of 100 runs`. */
-export function describeCount({ count: runs, of, example, notTested }: BugSummary): string {
+export function describeCount({ status, count: runs, of, example, notTested }: BugSummary): string {
+  if (status === 'open') return 'awaits its fix';
   if (of === 0 && notTested !== undefined) return 'not tested';
   if (runs === 0 && example !== undefined) return 'in a regression test';
   return `${count(runs)} of ${plural(of, 'run')}`;
@@ -84,8 +86,8 @@ function describeNeeds({ needs, faultClasses = [], file }: BugSummary): string |
   if (needs === undefined) return undefined;
   const faults =
     needs.length === 0
-      ? 'one run had no fault before it'
-      : `one run had only ${joinWithAnd(needs)} before it`;
+      ? 'its mildest run had no fault before it'
+      : `its mildest run had only ${joinWithAnd(needs)} before it`;
   return faultClasses.length === 0 || file !== undefined
     ? faults
     : `${faults}; every failure came after ${labelClasses(faultClasses)}`;
@@ -104,7 +106,15 @@ function describeSymptom({ isApproximate, status }: BugSummary): string | undefi
 }
 
 /** Says which failures a bug file covers, unless its identity says it all. */
-export function describeCoverage({ identity, needs, logLine }: BugPattern): string | undefined {
+export function describeCoverage(bug: BugPattern & Pick<BugSummary, 'status'>): string | undefined {
+  const { identity, needs, logLine, status } = bug;
+  if (status === 'open') {
+    const why = coversEveryWrongResult(bug)
+      ? 'it needs no particular fault, so an excuse would hide every wrong result'
+      : 'it has not been seen again';
+    return `nothing, and campaigns fail until you fix it: ${why}`;
+  }
+  if (status !== 'known' && coversEveryWrongResult(bug)) return 'only the runs of its own plan';
   if (logLine !== undefined) return `only runs in which a node logs ${JSON.stringify(logLine)}`;
   if (needs === undefined) return undefined;
   const symptoms: readonly string[] = [signatures.wrongResult, signatures.outage];
@@ -123,6 +133,7 @@ export function describeRememberedBugs(
   uncertainRuns: number,
 ): string {
   const gone = bugs.filter(({ status }) => status === 'gone');
+  const open = bugs.filter(({ status }) => status === 'open');
   const seen = bugs.filter(({ status, example }) => status === 'known' && example !== undefined);
   const tested = bugs.filter(
     ({ status, regression }) => status === 'fixed' && regression && isPassed(regression),
@@ -135,6 +146,7 @@ export function describeRememberedBugs(
     seen.length > 0 && `; also ${plural(seen.length, 'known bug')}`,
     uncertainRuns > 0 &&
       `; ${plural(uncertainRuns, 'failed run')} matched a known bug only by symptom, so another bug could be among them`,
+    open.length > 0 && `; ${plural(open.length, 'open bug')} to confirm with dtest replay`,
     gone.length > 0 && `; ${plural(gone.length, 'known bug')} seemingly gone`,
     absent.length > 0 && `; ${plural(absent.length, 'fixed bug')} did not return`,
     ambiguous.length > 0 &&
@@ -171,19 +183,22 @@ function describeRate({ status, frequency, count: runs }: BugSummary): string | 
     : `${counts}; only ${count(failuresForRise)} or more would count as a rise`;
 }
 
-function describeRegression(bug: BugSummary): string | undefined {
+export function describeRegression(bug: BugSummary): string | undefined {
   const { status, regression, notTested = 'its plan belongs to another world or shard' } = bug;
   if (status !== 'fixed') return undefined;
   if (regression === undefined) return `not tested, because ${notTested}`;
   const { passes, needed, chance, ambiguousRuns, problem } = regression;
-  if (isPassed(regression)) {
-    if (ambiguousRuns !== undefined)
-      return `its plan passed ${plural(passes, 'run')}, but ${count(ambiguousRuns)} more failed with the symptom of a known bug, and may be its return`;
-    if (chance === 1)
-      return `its plan passed ${plural(passes, 'run')}, but its rate is unknown, so they may have missed its return`;
-    return `its plan passed ${plural(passes, 'run')}, which miss its return with a probability ${formatChance(chance)}`;
-  }
-  return `its plan passed only ${count(passes)} of the ${plural(needed, 'run')} that it needs${problem === undefined ? '' : `: ${problem}`}`;
+  if (!isPassed(regression))
+    return `its test did not finish${problem === undefined ? '' : `: ${problem}`}`;
+  const runs =
+    passes < needed
+      ? `${count(passes)} of the ${count(needed)} runs that confirm a fix`
+      : plural(passes, 'run');
+  if (ambiguousRuns !== undefined)
+    return `its plan passed ${runs}, but ${count(ambiguousRuns)} more failed with the symptom of a known bug, and may be its return`;
+  if (chance === 1)
+    return `its plan passed ${runs}, but its rate is unknown, so they may have missed its return`;
+  return `its plan passed ${runs}, which miss its return with a probability ${formatChance(chance)}`;
 }
 
 /** Lists the commands for a bug, the most useful first. */
@@ -196,13 +211,10 @@ export function listBugCommands(bug: BugSummary): (readonly [label: string, comm
   const reproduce = ['reproduce', example.command] as const;
   if (example.path === null) return [reproduce];
   const address = formatBugAddress(example.path, example.bugNumber);
-  const logLine = coversEveryWrongResult({ ...bug, needs: bug.faultClasses })
-    ? ' --log-line TEXT'
-    : '';
   const mayRemember = isFailing(bug) || bug.frequency === undefined;
   return [
     ['replay', `dtest replay ${address}`],
-    ...(mayRemember ? [['remember', `dtest remember ${address}${logLine}`] as const] : []),
+    ...(mayRemember ? [['remember', `dtest remember ${address}`] as const] : []),
     reproduce,
   ];
 }

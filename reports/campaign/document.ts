@@ -1,5 +1,5 @@
 import { shellQuote } from '../../core/host/shell-quote.ts';
-import { type BugSummary, isFailing } from '../../core/run/bug-summary.ts';
+import { type BugSummary, isFailing, isPassed } from '../../core/run/bug-summary.ts';
 import type { CampaignSummary, Example, Group } from '../../core/run/campaign-summary.ts';
 import { shorten } from '../../core/visible-text.ts';
 import {
@@ -47,6 +47,7 @@ import { createReproductionBlocks } from '../document/story.ts';
 import { chooseNextStep } from '../campaign/next-step.ts';
 import { describeWork, listScopeRows, listUnreached } from '../campaign/scope.ts';
 import { type Element, command, gap, list, path, row, table } from '../document/elements.ts';
+import { describeRegression } from './bugs.ts';
 
 const maxBugs = 20;
 /** The HTML page has more. */
@@ -71,6 +72,8 @@ export function createCampaignDocument(summary: CampaignSummary): Document {
     ...listCampaignUntried(summary),
     ...(unreached.length === 0 ? [] : [`${plural(unreached.length, 'state')} of the protocol`]),
   ];
+  // The regression tests come first, and the headline says that one has failed.
+  const hasEndedInTest = summary.done === 0 && failing.length > 0;
   const hidden = failing.length - shown.length;
   const resume = `dtest campaign --resume ${shellQuote(summary.path)}`;
   const blocks = [
@@ -106,10 +109,11 @@ export function createCampaignDocument(summary: CampaignSummary): Document {
     createListRow('note', problems, weights.advice),
     ...abridge(
       createListRow('known', listKnownBugs(summary), weights.context),
-      createRow('tested', describeWork(summary), weights.context),
+      createListRow('fixed', listFixedBugs(summary), weights.context),
+      createRow('tested', hasEndedInTest ? '' : describeWork(summary), weights.context),
       allowOmission(createRow('faults', describeFaults(summary.faults), weights.detail)),
       createAllowedRow(excused),
-      createUntriedRow(untried, 2),
+      createUntriedRow(hasEndedInTest ? [] : untried, 2),
     ),
     detail(
       gap,
@@ -208,6 +212,13 @@ function describeGroup(group: Group, { reason }: CampaignSummary): string {
   if (example === undefined) return `${runs}: ${labelGroup(group)}`;
   const text = isRepeat(example.reason, reason) ? '' : `: ${omitRepeats(example.reason, reason)}`;
   return `${runs}, such as seed ${example.seed}${text}`;
+}
+
+/** Says how far each regression test has come. */
+function listFixedBugs({ bugs }: CampaignSummary): string[] {
+  return bugs
+    .filter(({ status, regression }) => status === 'fixed' && regression && isPassed(regression))
+    .map((bug) => `${shorten(labelBug(bug, bugs), 100)}: ${describeRegression(bug) ?? ''}`);
 }
 
 /** The headline counts these. A rate that is as it was needs no action, and so is left to the report. */

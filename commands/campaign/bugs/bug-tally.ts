@@ -3,7 +3,7 @@ import type { BugFile } from '../../shared/bugs/bug-file.ts';
 import { formatScopedPattern } from '../../shared/bugs/project-bugs.ts';
 import { type FaultClass, intersectClasses } from '../../../core/faults/fault-class.ts';
 import { formatIdentity } from '../../../diagnosis/bugs/identity.ts';
-import { findRemembered, isCertain, isKnown } from '../../../diagnosis/bugs/matching.ts';
+import { covers, findRemembered, isCertain, isKnown } from '../../../diagnosis/bugs/matching.ts';
 import { listDigestBugs } from '../digest.ts';
 import type { ResultLine } from '../result-line.ts';
 import { chooseAvoidedClasses } from './avoid-known.ts';
@@ -12,6 +12,7 @@ import { assessKnownBugs } from './known-runs.ts';
 import type { CampaignScope } from './scopes.ts';
 import { type Occurrence, byMildness, byQuality, listOccurrences } from './occurrences.ts';
 import { addVariety } from './varieties.ts';
+import { type RegressionLine, formatTestKey } from './regressions.ts';
 
 /** The runs of one scope that count as one remembered bug, or that have one identity and no file. */
 export interface BugGroup {
@@ -63,6 +64,8 @@ export class BugTally {
   uncertainRuns = 0;
   readonly #scopeOf = new Map<number, CampaignScope>();
   readonly #groups = new Map<string, GroupState>();
+  /** For a run of a regression test, the file of that test. */
+  readonly #testOf = new WeakMap<ResultLine, BugFile | undefined>();
   readonly #seen = new Set<string>();
 
   constructor(scopes: readonly CampaignScope[]) {
@@ -98,7 +101,15 @@ export class BugTally {
   }
 
   /** Adds a failed run of a regression test. Its line names any combination of its scope. */
-  addRegressionRun(line: ResultLine, command: string, path: string | null): void {
+  addRegressionRun(
+    key: string,
+    { line, command, path }: NonNullable<RegressionLine['suspect']>,
+  ): void {
+    const scope = this.#getScope(line);
+    this.#testOf.set(
+      line,
+      scope.remembered.find((file) => formatTestKey(scope, file) === key),
+    );
     this.#addOccurrences(line, command);
     if (path !== null) this.markSaved(line, path, command);
   }
@@ -191,7 +202,10 @@ export class BugTally {
     bug,
   }: Occurrence): Pick<BugGroup, 'scope' | 'file'> & { readonly key: string } {
     const scope = this.#getScope(line);
-    const file = findRemembered(scope.remembered, bug);
+    const tested = this.#testOf.get(line);
+    // Several fixed bugs may have one symptom, and the plan of the run says which of them is the likeliest.
+    const hasReturned = tested && covers(tested, bug) && !isKnown(scope.remembered, bug);
+    const file = hasReturned === true ? tested : findRemembered(scope.remembered, bug);
     return { scope, file, key: `${file?.path ?? ''} ${formatScopedPattern(scope, file ?? bug)}` };
   }
 

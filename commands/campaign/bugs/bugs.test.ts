@@ -120,6 +120,34 @@ describe('a known approximate bug', () => {
     expect(listBugs(summary)).toEqual(['returned vote 1', 'known wrong 0']);
   });
 
+  it.each(['open', 'fixed'])('that is %s and needs no fault claims no failure', async (status) => {
+    rememberWrong({ status, needs: [] });
+    const summary = await summarize([failed(wrongAfter('restart')), passed]);
+    expect([summary.exitCode, ...listBugs(summary)]).toEqual([
+      1,
+      'new wrong after restart 1',
+      `${status} wrong 0`,
+    ]);
+  });
+
+  it('keeps a regression test for each plan, also beside a known bug with its symptom', async () => {
+    const planWith = (nemesis: string) => ({
+      workload: 'register',
+      flags: { nemesis },
+      failures: 5,
+      times: 9,
+    });
+    rememberWrong({ needs: ['restart'], plan: planWith('power') }, 'known');
+    for (const name of ['kill', 'stop'])
+      rememberWrong({ status: 'fixed', needs: ['restart'], plan: planWith(name) }, name);
+    const { bugs } = await summarize([passed]);
+    expect(bugs.map(({ title, regression }) => [title, regression !== undefined])).toEqual([
+      ['known', false],
+      ['kill', true],
+      ['stop', true],
+    ]);
+  });
+
   it('of 0.4.0 covers only the identity that it had then', async () => {
     remember(stale);
     const failAs = ({ identity }: typeof stale) =>
@@ -329,7 +357,7 @@ describe('a bug file', () => {
   const plan = { workload: 'register', failures: 1, times: 2 };
   it.each([
     [{ status: 'closed' }, '"known" or "fixed"'],
-    [{ schema: 3 }, 'newer dtest'],
+    [{ schema: 4 }, 'newer dtest'],
     [{ needs: ['reboot'] }, 'reboot'],
     [{ logLine: ' ' }, 'log line'],
     [{ notes: '' }, 'notes'],

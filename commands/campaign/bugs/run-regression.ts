@@ -34,12 +34,14 @@ export interface RegressionContext {
   readonly store: string | undefined;
   readonly trustValues: boolean;
   readonly signal: AbortSignal;
+  /** Whether the time limit has room for more than the first pass of a test. */
+  readonly hasTime: () => boolean;
   readonly onProgress: (passes: number) => void;
   /** Called with a failure before it is repeated. */
   readonly onUnconfirmed: (line: UnconfirmedLine) => void;
 }
 
-/** Some runs are inconclusive. If nearly all do, the plan no longer suits the system. */
+/** Some runs are inconclusive. If this many are, the plan no longer suits the system. */
 const maxRunsPerPass = 10;
 
 /** Runs the plan of a fixed bug. Resolves with undefined if the signal ended the test first. */
@@ -47,8 +49,8 @@ export async function runRegressionTest(
   test: RegressionTest,
   context: RegressionContext,
 ): Promise<RegressionLine | undefined> {
-  const { key, needed, file, scope } = test;
-  const { pool, workers, signal, onProgress } = context;
+  const { key, share, file, scope } = test;
+  const { pool, workers, signal, hasTime, onProgress } = context;
   const planFor = await createPlanner(test, context);
   const base = rngOf(context.firstSeed, 'regression').int(0, 2 ** 31);
   let kept: Promise<RegressionLine['suspect']> | undefined;
@@ -74,23 +76,34 @@ export async function runRegressionTest(
     });
     return outcome;
   };
-  const { passes, inconclusive } = await runUntilPassed({
-    // If the fix was simply reverted, the remembered seed fails at once.
-    planTurn: (turn) =>
-      watchLogLines(planFor(turn === 1 ? (file.plan.seed ?? base) : base + turn), scope.remembered),
+  // If the fix was simply reverted, the remembered seed fails at once.
+  const planTurn = (turn: number): Plan =>
+    watchLogLines(planFor(turn === 1 ? (file.plan.seed ?? base) : base + turn), scope.remembered);
+  const budget = createBudget(String(share), signal);
+  const shared = await runUntilPassed({
+    planTurn,
     attempt,
     workers,
-    needed,
-    budget: createBudget(String(maxRunsPerPass * needed), signal),
+    needed: share,
+    budget: { ...budget, isSpent: () => budget.isSpent() || !hasTime() },
     onProgress,
   });
+  // A test without a conclusive run would leave the campaign unknown, so it may exceed its share for one.
+  const { passes, inconclusive } =
+    shared.passes > 0 || shared.suspect !== undefined
+      ? shared
+      : await runUntilPassed({
+          planTurn: (turn) => planTurn(shared.runs + turn),
+          attempt,
+          workers,
+          needed: 1,
+          budget: createBudget(String(maxRunsPerPass), signal),
+        });
   const line = { key, passes, ...(ambiguousRuns > 0 && { ambiguousRuns }) };
   const suspect = await kept;
   if (kept !== undefined) return suspect && { ...line, suspect };
-  if (passes >= needed) return line;
-  return signal.aborted
-    ? undefined
-    : { ...line, whyInconclusive: findCommonestReason(inconclusive) };
+  if (signal.aborted && passes < share) return undefined;
+  return passes > 0 ? line : { ...line, whyInconclusive: findCommonestReason(inconclusive) };
 }
 
 async function createPlanner(

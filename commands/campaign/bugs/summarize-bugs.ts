@@ -1,7 +1,6 @@
 // Compares the bugs that a campaign has seen with those that its project remembers.
 import type { BugFile } from '../../shared/bugs/bug-file.ts';
 import type { MeasuredPlan } from '../../shared/bugs/measured-plan.ts';
-import { formatScopedPattern } from '../../shared/bugs/project-bugs.ts';
 import { formatConfirmCommand } from '../../shared/bugs/replay-arguments.ts';
 import { isSamePlan } from '../../shared/bugs/seed-plan.ts';
 import { isDoubt } from '../../../diagnosis/bugs/identity.ts';
@@ -27,7 +26,7 @@ import { type Tally, totalRuns } from '../tally.ts';
 import { isAvoided } from './avoid-known.ts';
 import type { BugGroup, BugTally } from './bug-tally.ts';
 import { assessKnownBugs } from './known-runs.ts';
-import type { RegressionLine, RegressionTest } from './regressions.ts';
+import { type RegressionLine, type RegressionTest, formatTestKey } from './regressions.ts';
 import type { CampaignScope } from './scopes.ts';
 import type { Occurrence } from './occurrences.ts';
 import { type Unapplied, listUnappliedFiles } from './unapplied-files.ts';
@@ -126,7 +125,7 @@ function summarizeFile(
   const frequency = compareRates(file, rates);
   const scoped = describeScope(scope, input);
   const avoidingRuns = isAvoided(file) ? scoped.of - sumRecurrences(rates).times : 0;
-  const regression = summarizeRegression(formatScopedPattern(scope, file), input);
+  const regression = summarizeRegression(formatTestKey(scope, file), input);
   const status = findStatus(file, group !== undefined, frequency);
   const isUntested = status === 'fixed' && regression === undefined;
   const plan = scope.combinations[0]?.planner.planFor(0);
@@ -159,6 +158,7 @@ function summarizeUntestedBug({ elsewhere, reason }: Unapplied): BugSummary | []
 
 function findStatus(file: BugFile, isSeen: boolean, frequency: BugSummary['frequency']): BugStatus {
   if (file.status === 'fixed') return isSeen ? 'returned' : 'fixed';
+  if (file.status === 'open') return 'open';
   if (frequency === undefined) return 'known';
   const { before, now } = frequency;
   if (isSeen) return hasRisen(before, now) ? 'more-frequent' : 'known';
@@ -203,11 +203,11 @@ function summarizeRegression(
 
 function describeProblem(
   { suspect, passes, whyInconclusive }: RegressionLine,
-  { needed, scope }: RegressionTest,
+  { scope }: RegressionTest,
 ): string | undefined {
   if (suspect === undefined) {
     const why = whyInconclusive === undefined ? '' : `, most often because ${whyInconclusive}`;
-    return passes < needed ? `most runs of its plan were inconclusive${why}` : undefined;
+    return passes === 0 ? `the runs of its plan were inconclusive${why}` : undefined;
   }
   const { line, command, path } = suspect;
   const [kind] = assessKnownBugs(line, scope.remembered).doubts;

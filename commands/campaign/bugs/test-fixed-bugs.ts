@@ -3,29 +3,44 @@ import type { ProgressOptions } from '../../../plan/options/progress-options.ts'
 import { count, plural } from '../../../reports/format.ts';
 import { openCampaignJournal, regressionsFile } from '../campaign-directory.ts';
 import type { CampaignStop } from '../campaign-stop.ts';
-import type { CampaignRequest } from '../request.ts';
+import { type CampaignRequest, countRuns } from '../request.ts';
+import { parseShard } from '../shard.ts';
+import type { TimeLimit } from '../time-limit.ts';
 import { addRegression } from '../saved-progress.ts';
 import type { RunPool } from '../pool.ts';
-import { type RegressionLine, listRegressionTests } from './regressions.ts';
+import { type RegressionLine, type RegressionTest, listRegressionTests } from './regressions.ts';
 import { type RegressionContext, runRegressionTest } from './run-regression.ts';
 
 interface Executors extends Pick<RegressionContext, 'onUnconfirmed'> {
   readonly pool: RunPool;
   readonly stop: CampaignStop;
+  readonly timeLimit: TimeLimit;
   /** Receives a message if the results could not be written. */
   readonly unwritten: string[];
 }
 
+/** A time limit decides how many runs a campaign has. With this share of it, the tests take half as long as those. */
+const timeShare = 1 / 3;
+
+/** Lists the regression tests of a campaign's shard. */
+export function listTestsOf(request: CampaignRequest): readonly RegressionTest[] {
+  const campaignRuns = countRuns({ ...request, shard: parseShard(undefined) });
+  return listRegressionTests(request.earlier.bugs.scopes, request.shard, campaignRuns);
+}
+
 /** Runs the regression tests that a campaign has not finished yet. They come first, because a bug that was there once is the likeliest one. */
 export async function testFixedBugs(
-  { earlier, shard, seeds, path, store, limits, trustValues }: CampaignRequest,
-  { pool, stop, unwritten, onUnconfirmed }: Executors,
+  request: CampaignRequest,
+  { pool, stop, timeLimit, unwritten, onUnconfirmed }: Executors,
   { onNote }: Pick<ProgressOptions, 'onNote'>,
 ): Promise<void> {
-  const tests = listRegressionTests(earlier.bugs.scopes, shard);
-  for (const test of tests.filter(({ key }) => !earlier.regressions.has(key))) {
+  const { earlier, seeds, path, store, limits, trustValues } = request;
+  const tests = listTestsOf(request).filter(({ key }) => !earlier.regressions.has(key));
+  const startMs = timeLimit.elapsedMs;
+  const msPerTest = (timeShare * (timeLimit.totalMs - startMs)) / tests.length;
+  for (const [at, test] of tests.entries()) {
     if (stop.signal.aborted) return;
-    const needed = plural(test.needed, 'run');
+    const needed = plural(test.share, 'run');
     onNote?.(`testing a fixed bug with ${needed}: ${test.file.title}`);
     const line = await runRegressionTest(test, {
       pool,
@@ -34,6 +49,7 @@ export async function testFixedBugs(
       store: limits.save === 0 ? undefined : store,
       trustValues,
       signal: stop.signal,
+      hasTime: () => timeLimit.elapsedMs - startMs < (at + 1) * msPerTest,
       onUnconfirmed,
       onProgress: (passes) => onNote?.(`${count(passes)} of ${needed} have passed`),
     });

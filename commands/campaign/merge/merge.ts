@@ -173,7 +173,7 @@ async function summarizeMerged(
     bugs,
     unconfirmed,
     regressions,
-    regressionTests: listRegressionTests(scopes, parseShard(undefined)),
+    regressionTests: listRegressionTests(scopes, parseShard(undefined), total),
     workers,
     totals,
     // As if the shards had run in parallel.

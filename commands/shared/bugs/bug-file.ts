@@ -17,7 +17,8 @@ import { upgradePattern } from '../readers/upgrade-identity.ts';
 
 /** The content of a bug file. */
 export interface BugRecord extends Omit<RememberedBug, 'isApproximate'> {
-  readonly schema: 2;
+  /** Only an `open` bug needs schema 3. */
+  readonly schema: 2 | 3;
   /** The user's text, such as the address of an issue. */
   readonly note: string;
   /** A bundled system, or the name of the system file beside the directory of bugs. */
@@ -28,7 +29,7 @@ export interface BugRecord extends Omit<RememberedBug, 'isApproximate'> {
   readonly plan: MeasuredPlan;
   /** How often each combination of a campaign showed it. */
   readonly campaigns: readonly MeasuredPlan[];
-  /** The day, the version of dtest and the project's commit at which the plan was measured. */
+  /** The day, the version of dtest and the project's commit at which the plan was measured, and for an open bug its run. */
   readonly measured: Readonly<Record<string, string>>;
 }
 
@@ -65,17 +66,26 @@ export async function readBugFile(path: string): Promise<BugFile> {
 }
 
 export async function writeBugFile(bug: BugFile): Promise<void> {
-  await writeJson(bug.path, Object.fromEntries(fields.map((field) => [field, bug[field]])));
+  const record = { ...bug, schema: chooseSchema(bug.status) };
+  await writeJson(bug.path, Object.fromEntries(fields.map((field) => [field, record[field]])));
+}
+
+export function chooseSchema(status: BugRecord['status']): BugRecord['schema'] {
+  return status === 'open' ? 3 : 2;
 }
 
 function parseBug(value: unknown): BugRecord {
-  if (!isObject(value) || (value.schema !== 1 && value.schema !== 2)) {
-    throw new Error('expected an object with "schema": 1 or 2; was it written by a newer dtest?');
+  if (!isObject(value) || ![1, 2, 3].some((each) => each === value.schema)) {
+    throw new Error(
+      'expected an object with "schema": 1, 2 or 3; was it written by a newer dtest?',
+    );
   }
   assertKnown(Object.keys(value), fields, 'a field');
   const { schema, status, symptoms, needs, logLine, campaigns = [] } = value;
-  if (status !== 'known' && status !== 'fixed') {
-    throw new Error(`expected "status" to be "known" or "fixed", got ${JSON.stringify(status)}`);
+  if (status !== 'known' && status !== 'open' && status !== 'fixed') {
+    throw new Error(
+      `expected "status" to be "open", "known" or "fixed", got ${JSON.stringify(status)}`,
+    );
   }
   if (!Array.isArray(campaigns)) throw new Error('expected "campaigns" to be a list of plans');
   const plan = parseMeasuredPlan(value.plan);
@@ -86,7 +96,7 @@ function parseBug(value: unknown): BugRecord {
   const isOfCampaign =
     schema === 1 && counted.some((each) => isSamePlan(each, plan) && each.times === plan.times);
   return {
-    schema: 2,
+    schema: chooseSchema(status),
     title: readText(value, 'title'),
     status,
     note: readText({ note: '', ...value }, 'note'),

@@ -8,12 +8,17 @@ import { readTextFile } from '../../../core/host/text-file.ts';
 import { isObject } from '../../../core/json.ts';
 import type { Settings } from '../../../core/options/settings.ts';
 import type { Plan } from '../../../core/run/run.ts';
-import { maskSecrets } from '../../../core/secrets/mask.ts';
+import { maskData, maskSecrets } from '../../../core/secrets/mask.ts';
 import type { System } from '../../../core/system/system.ts';
-import { type BugPattern, formatPattern } from '../../../diagnosis/bugs/matching.ts';
+import {
+  type BugPattern,
+  formatPattern,
+  mayBeSeveralBugs,
+} from '../../../diagnosis/bugs/matching.ts';
 import { isFile } from '../../../results/kinds.ts';
 import { findBugDirectory, getBugDirectory, readBugDirectory } from './bug-directory.ts';
 import type { BugFile } from './bug-file.ts';
+import type { SeedPlan } from './seed-plan.ts';
 
 /**
  * What is under test. A bug that is known with one setting says nothing about another: a store that
@@ -43,14 +48,23 @@ export async function readProjectBugs(scope: BugScope): Promise<readonly BugFile
   return selectBugs(files, scope);
 }
 
-/** Selects the files of a scope. If a merge has left two that cover the same failures, the stricter one counts. */
+/** Selects the files of a scope. If a merge has left two for one bug, the stricter one counts. */
 export function selectBugs(files: readonly BugFile[], scope: BugScope): readonly BugFile[] {
   const own = files.filter(
     (file) => file.system === nameSystem(scope.system) && hasSettingsOf(file, scope),
   );
-  return [...Map.groupBy(own, formatPattern).values()].flatMap(
-    (same) => same.find(({ status }) => status === 'fixed') ?? same.slice(0, 1),
+  const strictness: readonly BugFile['status'][] = ['fixed', 'open', 'known'];
+  return [...Map.groupBy(own, formatFileIdentity).values()].flatMap((same) =>
+    same
+      .toSorted((one, other) => strictness.indexOf(one.status) - strictness.indexOf(other.status))
+      .slice(0, 1),
   );
+}
+
+/** Returns a string that is equal for two files of one bug. */
+export function formatFileIdentity(bug: BugPattern & { readonly plan: SeedPlan }): string {
+  const { workload, flags } = maskData(bug.plan);
+  return formatPattern(bug) + (mayBeSeveralBugs(bug) ? JSON.stringify([workload, flags]) : '');
 }
 
 export function hasSettingsOf(bug: BugFile, { settings }: BugScope): boolean {
@@ -88,10 +102,13 @@ export function formatScopedPattern(scope: BugScope, bug: BugPattern): string {
 const maxTitleLength = 90;
 
 /** Returns the path for a new bug file. Two people who remember the same bug get the same suffix. */
-export function chooseBugPath(scope: BugScope, bug: BugPattern): string {
+export function chooseBugPath(
+  scope: BugScope,
+  bug: BugPattern & { readonly plan: SeedPlan },
+): string {
   const words = bug.title.toLowerCase().match(/[a-z\d]+/gu) ?? [];
   const title = words.join('-').slice(0, maxTitleLength).replace(/-$/u, '');
-  const named = [nameSystem(scope.system), scope.settings, formatPattern(bug)];
+  const named = [nameSystem(scope.system), scope.settings, formatFileIdentity(bug)];
   const suffix = hash('sha256', JSON.stringify(named)).slice(0, 6);
   return join(getBugDirectory(scope.system), `${title || 'bug'}-${suffix}.json`);
 }
