@@ -70,7 +70,11 @@ export default defineConfig({
     sequence: { sequencer: SlowFilesFirst },
     // As in `bin/start.js`. Otherwise each node and thread that a test starts would strip types
     // again.
-    env: { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/dtest') },
+    env: {
+      NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/dtest'),
+      // Each Go program would be built twice. The tests of the race detector set this themselves.
+      GOFLAGS: `${process.env.GOFLAGS ?? '-buildvcs=false'} -race=false`,
+    },
     // Long tests spend half of their time waiting for faults, elections, containers and timeouts,
     // so several run concurrently, but not so many that clusters starve.
     maxConcurrency: 3,

@@ -70,7 +70,7 @@ function describeViolation(violation: LinkedViolation): CauseViolation {
 }
 
 function isRule({ finding, scene: { part } }: LinkedViolation): boolean {
-  if (finding !== undefined) return finding.kind === 'anomaly';
+  if (finding !== undefined) return finding.kind === 'anomaly' || finding.report !== undefined;
   const { kind } = getVerdictEvidence(part);
   return ['invariants', 'script', 'custom'].includes(kind) || part.checker === 'log-patterns';
 }

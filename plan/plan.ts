@@ -46,7 +46,7 @@ import { planPromises } from './promises.ts';
 import { planAge } from './plan-age.ts';
 import { planHandovers } from './plan-handovers.ts';
 import { isSweepSeed, planSweep } from './plan-sweep.ts';
-import { planDate, planProgram } from './program.ts';
+import { planDate, planProgram, planRaceDetection } from './program.ts';
 import type { ProgramProfile } from './program-profile.ts';
 import { listProfilesForProgram } from './program-swarm.ts';
 import { planValueSizes } from './value-sizes.ts';
@@ -240,6 +240,7 @@ function planSimulation(
       clocks: { ...drawn.clocks, date: planDate(date) },
     }),
     ...(launch.isUserProgram && randomGoroutines(seed, electionMs ?? defaultElectionMs)),
+    ...planRaceDetection(launch, { seed, electionMs: electionMs ?? defaultElectionMs }),
     ...(launch.isUserProgram && randomBursts(seed, electionMs ?? defaultElectionMs)),
     ...(launch.isUserProgram && planAge({ seed, faults, nodes, roles: traits?.roles })),
     ...(launch.isUserProgram && planSweep({ seed, faults })),

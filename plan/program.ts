@@ -8,12 +8,26 @@ import {
 } from '../core/host/go-build.ts';
 import { UsageError } from '../core/failure.ts';
 import type { Plan } from '../core/run/run.ts';
-import type { GoPackage, Launch, System } from '../core/system/system.ts';
-import { buildForSimulator, createSimulatorBuild } from '../worlds/simulator/go/build.ts';
+import {
+  type GoPackage,
+  type Launch,
+  type System,
+  listNodePackages,
+} from '../core/system/system.ts';
+import {
+  buildForSimulator,
+  buildWithDetector,
+  createDetectorBuild,
+  createSimulatorBuild,
+  needsDetectorBuild,
+} from '../worlds/simulator/go/build.ts';
 import { buildGuest } from '../worlds/simulator/native/build.ts';
 import { type Build, buildInBackground } from '../core/host/go-command.ts';
 import { hasHost } from '../core/host/host-exchange.ts';
 import { plural } from '../reports/format.ts';
+import { rngOf } from '../core/math/rng.ts';
+import { type SimulatedEnvironment } from '../core/simulation/environment.ts';
+import { drawMaxStallMs } from '../worlds/simulator/environment.ts';
 import { assertWorldSupported } from './worlds/compatibility.ts';
 
 /** Builds the Go programs of a system if the world runs them, and returns what a plan says about them. */
@@ -36,10 +50,6 @@ function usesHostBuild({ image }: Launch, world: WorldName): boolean {
   return runsCommands || (isOnThisMachine && image.kind === 'host');
 }
 
-function listNodePackages({ go, goByNode }: Launch): GoPackage[] {
-  return go === undefined ? [] : [...new Set([go, ...(goByNode?.values() ?? [])])];
-}
-
 export function listSimulatedPackages(launch: Launch): GoPackage[] {
   return listNodePackages(launch).concat(launch.goClient ?? []);
 }
@@ -47,6 +57,30 @@ export function listSimulatedPackages(launch: Launch): GoPackage[] {
 function identify(programs: readonly BuiltProgram[]): string {
   const hashes = programs.map(({ sha256 }) => sha256).join('');
   return programs.length === 1 ? hashes : hash('sha256', hashes);
+}
+
+const seedsPerDetector = 4;
+const stallingLocksOfDetector = 0.4;
+
+/**
+ * Gives Go's race detector to one of every four consecutive seeds, so that a short campaign has it too. Go
+ * orders a read of a socket after all earlier writes, and the detector therefore sees a race only between
+ * requests that overlap. So the goroutines of these seeds also stall at many locks.
+ */
+export function planRaceDetection(
+  launch: Launch,
+  { seed, electionMs }: { readonly seed: number; readonly electionMs: number },
+): Pick<SimulatedEnvironment, 'detectsRaces' | 'goroutines'> {
+  const group = Math.floor(seed / seedsPerDetector);
+  const isDrawn = seed % seedsPerDetector === rngOf(group, 'races').int(0, seedsPerDetector - 1);
+  const sources = listNodePackages(launch).filter((each) => buildForSimulator(each).hasOverlay);
+  const isWanted = (source: GoPackage): boolean =>
+    (isDrawn || buildForSimulator(source).races.seeds === 'all') &&
+    buildWithDetector(source).races.seeds !== 'none';
+  if (sources.length === 0 || !sources.every(isWanted)) return {};
+  const maxStallMs = drawMaxStallMs(rngOf(seed, 'race stalls'), electionMs);
+  const goroutines = { stallingLocks: stallingLocksOfDetector, maxStallMs };
+  return { detectsRaces: true, ...(isDrawn && { goroutines }) };
 }
 
 const progressIntervalMs = 10_000;
@@ -68,6 +102,19 @@ export async function buildWithProgress(
   } else if (usesHostBuild(launch, world)) {
     await buildEach(listNodePackages(launch), createOrdinaryBuild, onNote, signal);
   }
+}
+
+/** Follows `buildWithProgress` if a simulated run may need the race detector. */
+export async function buildDetectorWithProgress(
+  { launch }: System,
+  onNote: ((line: string) => void) | undefined,
+  signal?: AbortSignal,
+): Promise<void> {
+  const sources = listNodePackages(launch).filter((each) =>
+    needsDetectorBuild(buildForSimulator(each)),
+  );
+  const note = (line: string): void => onNote?.(`race detector: ${line}`);
+  await buildEach(sources, createDetectorBuild, note, signal);
 }
 
 /** Builds packages one after the other, and reports the progress of each. */

@@ -4,6 +4,7 @@ import type { WorldName } from '../core/cluster/cluster.ts';
 import type { Options } from '../core/options/option.ts';
 import type { Plan } from '../core/run/run.ts';
 import type { SystemDefinition } from '../systems/custom/definition.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import { toPropertyName, validateOptions } from './options/accept.ts';
 import type { ProgressOptions } from './options/progress-options.ts';
 import { findSystem } from './registry/find-system.ts';
@@ -13,7 +14,7 @@ import { type FaultSchedule, findFaultSchedule } from './fault-schedule.ts';
 import { type MeasureOptions, type MeasuredProgram, measureProgram } from './measure-program.ts';
 import { type RunChoices, type RunFlags, runOptions } from './options.ts';
 import { type Choices, createPlan } from './plan.ts';
-import { buildWithProgress } from './program.ts';
+import { buildDetectorWithProgress, buildWithProgress } from './program.ts';
 
 export interface TestSources {
   /** The options on the command line, in the library call, or in saved data. */
@@ -78,6 +79,8 @@ export async function prepareTest(
   options: ProgressOptions & Pick<MeasureOptions, 'needsCode'>,
 ): Promise<PreparedTest> {
   await buildWithProgress(parts.system, world, options.onNote, options.signal);
+  if (worldTraits[world].hasVirtualTime)
+    await buildDetectorWithProgress(parts.system, options.onNote, options.signal);
   const draft = createPlan(parts, world, choices);
   const isWideSwarm = choices.swarm === 'wide';
   const measurement = await measureProgram(draft, parts, { ...options, isWideSwarm });

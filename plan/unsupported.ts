@@ -5,13 +5,11 @@ import type { Plan } from '../core/run/run.ts';
 import { listFaultableRoles } from '../core/system/roles.ts';
 import type { System } from '../core/system/system.ts';
 import { type RecordEntry, createUntried } from '../core/verdict/obligations.ts';
-import { shellQuote } from '../core/host/shell-quote.ts';
 import { toClientName } from '../systems/custom/clients/client-call.ts';
 import { hasUsersClient, listUnusedOperations } from './registry/further-workloads.ts';
 import { type Parts, getNemeses } from './registry/parts.ts';
 import { whyFaultUnsupported, whyWorldUnsupported } from './worlds/compatibility.ts';
 import { listUnaimedElections } from './aimed-elections.ts';
-import { formatSystemFlag } from './plan-flags.ts';
 
 /** Lists the default faults, operations and checks that a run does not include, with the reasons. */
 export function listUnsupported(
@@ -42,7 +40,7 @@ export function listUnsupported(
         '--world sim has them, and repeats a run from its seed',
       ),
     );
-  const { networkFallback, networkRemedy, sharedMounts, sparedFiles } = facts;
+  const { networkFallback, networkRemedy, sharedMounts, sparedFiles, missedRaces } = facts;
   if (Array.isArray(sparedFiles)) faults.push(describeSparedFiles(sparedFiles.map(String)));
   if (typeof networkFallback === 'string' && plan.faults.some(({ kind }) => kind === 'partition')) {
     const remedy = typeof networkRemedy === 'string' ? `; ${networkRemedy}` : '';
@@ -67,7 +65,7 @@ export function listUnsupported(
     ...faults,
     ...(lacksCas ? [createUntried('cas', 'the client has no such operation')] : []),
     ...listUnsentOperations(plan, { system, workload }),
-    ...describeMissedRaces(plan, system),
+    ...(typeof missedRaces === 'string' ? [createUntried('data races', missedRaces)] : []),
   ];
 }
 
@@ -77,20 +75,6 @@ function listUnsentOperations(plan: Plan, { system, workload }: Parts): RecordEn
   return listUnusedOperations(system, [workload]).map((op) =>
     createUntried(toClientName(op), `not part of the workload ${workload.name}`, 'operation'),
   );
-}
-
-/** Gives the command that looks for data races in a simulated Go program. */
-function describeMissedRaces(plan: Plan, { launch }: System): RecordEntry[] {
-  if (
-    !worldTraits[plan.world].hasVirtualTime ||
-    launch.go === undefined ||
-    plan.systemFile === undefined
-  )
-    return [];
-  const command = `GOFLAGS=-race dtest run --system ${shellQuote(String(formatSystemFlag(plan)))} --world local --time 10s`;
-  return [
-    createUntried('data races', `the simulator runs one goroutine at a time; try ${command}`),
-  ];
 }
 
 const maxNamedFiles = 3;

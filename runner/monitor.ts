@@ -25,6 +25,7 @@ import { findRefusedStarts } from './verdict/refused-starts.ts';
 import { type LogRecords, createLineLocator } from './logs/line-times.ts';
 import type { FinalLogs, Logs } from './logs/read.ts';
 import { findUncaughtExceptions } from './logs/uncaught-exceptions.ts';
+import { addSources } from './logs/detector-findings.ts';
 
 /** What dtest saw of processes and links. Each field is absent in worlds that cannot see it. */
 export interface Monitoring extends LogRecords {
@@ -177,7 +178,13 @@ function listExits(incarnations: readonly IncarnationSpan[], context: ExitContex
       const judgment = judge(seen, context);
       // No retry can make up for a defect.
       const isDown = isFinal && seen.manner !== 'defect';
-      return { ...crash, seen, judgment, ...(isDown && { failedAfterHealing: true }) };
+      return {
+        ...crash,
+        ...(crash.detected && { detected: addSources(crash.detected, context.system) }),
+        seen,
+        judgment,
+        ...(isDown && { failedAfterHealing: true }),
+      };
     });
   });
   return exits.sort((one, other) => one.seen.latestNs - other.seen.latestNs);

@@ -144,9 +144,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     const { failures, bugs, problems, obligations = [] } = await campaign(options);
     expect([failures.length, bugs.length]).toEqual([1, 1]);
     expect(problems).toEqual([]);
-    expect(obligations.find(({ name }) => name === 'data races')?.reason).toContain(
-      'GOFLAGS=-race dtest run',
-    );
+    expect(obligations.find(({ name }) => name === 'data races')?.reason).toContain('-race=false');
     expect(failures[0]!.count).toBeGreaterThan(1);
     const saved = failures[0]!.examples.flatMap((example) => example.path ?? []);
     expect(saved).toHaveLength(1);

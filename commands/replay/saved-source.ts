@@ -41,7 +41,7 @@ import { type Drop, moveToSystem, moveToWorld, removeUnsupportedFaults } from '.
 import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
 import { planRepetition, readRecordedRun } from './repetition.ts';
 import { applySchedule } from './schedule-file.ts';
-import { buildWithProgress, planProgram } from '../../plan/program.ts';
+import { buildDetectorWithProgress, buildWithProgress, planProgram } from '../../plan/program.ts';
 import {
   hasProcessorChanged,
   listChangedFiles,
@@ -134,6 +134,8 @@ export async function openSaved(
   if (isOtherSystem) changes.unshift(system.name);
   const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
   await buildWithProgress(system, world.name, onNote);
+  if (world.name === old.world && old.conditions?.detectsRaces === true)
+    await buildDetectorWithProgress(system, onNote);
   const facts = world.name === old.world && !isOtherSystem ? { ...saved.test.facts } : {};
   const otherProcessor = describeOtherProcessor(facts, describeMachine());
   const edited = isOtherSystem ? [] : listEditedSystemFile(plan, system);

@@ -28,6 +28,15 @@ export function runGo(command: string, source: GoPackage, options: GoOptions): s
   return result.stdout;
 }
 
+/** Lists the flags of the user's `GOFLAGS`, in which quotes may enclose a flag with spaces. */
+export function readGoFlags(source: GoPackage): Record<'name' | 'value', string>[] {
+  const words = runGo('env', source, { flags: ['GOFLAGS'] }).matchAll(/(['"])(.*?)\1|\S+/g);
+  return [...words].map(([word, , flag = word]) => {
+    const [, name = '', value = 'true'] = /^-*([^=]*)(?:=(.*))?$/.exec(flag) ?? [];
+    return { name, value };
+  });
+}
+
 /**
  * Work that yields each `go build` that it needs. A command runs it in the background, to show its
  * progress. Plans and virtual time cannot wait for a promise, so they block if that has not happened.

@@ -13,6 +13,8 @@ export interface SimulatedEnvironment {
   readonly clocks: ClockBehavior;
   /** Present if the goroutines of a Go program run in random order, and yield at locks. */
   readonly goroutines?: GoroutineBehavior;
+  /** Present if the nodes of a Go program run a build with the race detector. */
+  readonly detectsRaces?: true;
   /** Present if the clients of a program send in bursts, at the same mean rate. */
   readonly burstPeriodMs?: number;
   /** Present if the files that a program has written before the workload are durable, as in an old cluster. */

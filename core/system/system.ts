@@ -46,10 +46,18 @@ export interface System {
   readonly extensions?: Extensions;
   /** The user's file that defines it. Absent for bundled systems and those passed as values. */
   readonly file?: SourceFile;
+  /** @internal Takes a location of a stack trace. Returns undefined unless its file is in the user's project. */
+  readonly readSourceLine?: (location: string) => SourceLine | undefined;
   /** The parts of its definition that dtest does not apply, one sentence each. */
   readonly warnings?: readonly string[];
   /** The bugs that the setting `bug` can plant. */
   readonly bugs?: readonly PlantedBugEntry[];
+}
+
+export interface SourceLine {
+  /** The path within the project, and the number of the line. */
+  readonly location: string;
+  readonly text: string;
 }
 
 /** The client side of a system. */
@@ -496,4 +504,9 @@ export function getDefaultNodes({
   traits: { defaultNodes = 5, maxNodes = Infinity } = {},
 }: System): number {
   return Math.min(defaultNodes, maxNodes);
+}
+
+/** Lists the Go packages that the nodes run. */
+export function listNodePackages({ go, goByNode }: Launch): GoPackage[] {
+  return go === undefined ? [] : [...new Set([go, ...(goByNode?.values() ?? [])])];
 }

@@ -95,7 +95,7 @@ export type CauseViolation = {
   readonly signature: string;
   /** Set if it counts as a bug also after another wrong result, and not as a consequence of that one. */
   readonly isIndependent?: true;
-  /** Set if it breaks a rule that has a name: an invariant, a custom checker, or a pattern of the logs. */
+  /** Set if it breaks a rule that has a name: an invariant, a custom checker, a pattern of the logs, or a detector's. */
   readonly isRule?: true | undefined;
   /** See `RunFinding`. */
   readonly isUnnamed?: true;

@@ -1,5 +1,6 @@
 import type { NodeId } from '../cluster/node-id.ts';
 import type { StackFrame } from '../simulation/stacks.ts';
+import { type DetectorReport } from './detector-report.ts';
 
 /**
  * What a finding means. A violation makes a run invalid, and a doubt makes it unknown. An excused
@@ -49,6 +50,8 @@ export interface FindingDescription {
   readonly log?: readonly string[];
   /** The stack of the thread that crashed, innermost call first. Only simulated native programs have one. */
   readonly stack?: readonly StackFrame[];
+  /** Present if a race detector or a sanitizer has reported it. */
+  readonly report?: DetectorReport;
   /** Present for a deadlock, if the simulator knows which thread holds the lock. */
   readonly lockHolder?: LockHolder;
   /** How often it occurred in the run. Default: 1. */

@@ -21,6 +21,7 @@ it('signatures keep the text that bug files contain', () => {
       "crash": "a node crashed in B: A",
       "dataLoss": "data loss: A reported that data is gone, although a B had been acknowledged: C",
       "deadlock": "a node hangs at a lock that is never released",
+      "detectorReport": "A in B and C",
       "divergedReplicas": "replicas diverged: one applied index had two state hashes",
       "emptyBudget": "the PodDisruptionBudget A selects no pod, and no other protects the pods that were evicted; correct its selector",
       "endlessShutdown": "a process did not end after SIGTERM",

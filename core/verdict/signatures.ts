@@ -46,6 +46,8 @@ export const signatures = {
   fatalSignal: (signal: string, place: string): string => `${signal} in ${place}`,
   failedAssertion: (message: string): string => `an assertion failed: ${message}`,
   loggedFailure: (name: string, message: string): string => `a node logged a ${name}: ${message}`,
+  detectorReport: (kind: string, ...places: readonly string[]): string =>
+    `${kind} in ${places.join(' and ')}`,
   survivedRuntimeError: (message: string): string => `a node survived a runtime error: ${message}`,
   stoppedAfterRuntimeError: (message: string): string =>
     `a node stopped serving after a runtime error: ${message}`,

@@ -2,9 +2,9 @@
 // same identity.
 //
 // An identity is exact if it names a place or a rule in the user's program: the message or the function
-// of a crash, the rule of a custom checker, or the file to which the records trace a loss. From outside,
-// two mistakes in a protocol look alike, and one mistake shows as many anomalies near many faults. Any
-// other failure therefore has an approximate identity, which is only its symptom.
+// of a crash, the lines that a detector reports, the rule of a custom checker, or the file to which the
+// records trace a loss. From outside, two mistakes in a protocol look alike, and one mistake shows as many
+// anomalies near many faults. Any other failure therefore has an approximate identity, which is only its symptom.
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import {
   type Cause,
@@ -66,6 +66,7 @@ export function isWrongResult({ kind }: CauseViolation): boolean {
 export function identifyCause(cause: Cause): Bug {
   const { violation, link } = cause;
   const failure = violation.signature;
+  if (violation.isRule === true) return { identity: { failure }, title: labelRule(violation) };
   const file = 'pathPattern' in link && { file: link.pathPattern };
   if (violation.kind === 'crash' || violation.kind === 'logged-failure') {
     const title = describeCause(cause);
@@ -73,7 +74,6 @@ export function identifyCause(cause: Cause): Bug {
       return { identity: { failure }, title, isApproximate: true };
     return { identity: { failure, ...file }, title };
   }
-  if (violation.isRule === true) return { identity: { failure }, title: labelRule(violation) };
   if (violation.kind === 'anomaly' && file) return identifyLoss(cause, violation.anomaly);
   const symptom = isWrongResult(violation) ? signatures.wrongResult : signatures.outage;
   const example = violation.kind === 'anomaly' ? violation.anomaly : labelFailureKind(failure);
@@ -111,7 +111,9 @@ function nameLink(link: CauseLink): string {
 /** The signature of a custom checker has the user's own words. */
 function labelRule(violation: CauseViolation): string {
   const { signature } = violation;
-  return violation.kind === 'anomaly' && violation.checker === 'invariants'
+  // That of a detector's report quotes the source.
+  if (violation.kind !== 'anomaly') return signature;
+  return violation.checker === 'invariants'
     ? labelFailureKind(signature)
     : signature.replaceAll('#', 'N');
 }

@@ -15,7 +15,7 @@ import type { NodePlan } from '../../core/cluster/world-traits.ts';
 export interface Declarations {
   readonly plan: NodePlan &
     Pick<Plan, 'settings' | 'expectedExits' | 'logViolations' | 'watchedLines'>;
-  readonly system: Pick<System, 'traits' | 'constraints'>;
+  readonly system: Pick<System, 'traits' | 'constraints' | 'readSourceLine'>;
 }
 
 /** The declarations, and the faults that really occurred. */

@@ -16,6 +16,7 @@ import { findExpectedExit } from '../findings/expected-exits.ts';
 import {
   type JudgedVerdict,
   reportMissingEvidence,
+  sortByStatus,
   summarizeFindings,
 } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
@@ -41,10 +42,13 @@ import { type SurvivedError, judgeSurvivedErrors } from './survived-errors.ts';
 import {
   type UncaughtException,
   findUncaughtExceptions,
+  maxExcerptLines,
   normalizeLine,
 } from './uncaught-exceptions.ts';
 import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
 import { isLink } from './python-tracebacks.ts';
+import { findDetectorReports } from './detector-reports.ts';
+import { addSources, classifyReport, describeReport } from './detector-findings.ts';
 
 export interface LogCheckerOptions extends Circumstances, LogRecords {
   /** Absent if dtest did not watch the nodes' processes. */
@@ -90,7 +94,10 @@ export async function analyzeLogs(
   const patterns = commonPatterns.filter(
     ({ name }) => name !== 'uncaught error' || options.crashes === undefined,
   );
-  const sorted = logs.map((log) => sortLines(log, patterns, options));
+  const reported = logs.map((log) => takeReports(log, options));
+  const detected = summarizeReports(reported.flatMap((each) => each.findings));
+  if (detected !== null) verdicts.push(detected);
+  const sorted = reported.map(({ log }) => sortLines(log, patterns, options));
   const findings = sorted.flatMap((each) => each.findings);
   const counted = await search(
     sorted.map(({ log }) => log),
@@ -126,6 +133,41 @@ export function checkExcerpts(
     lines: maskSecrets(log).split('\n'),
   }));
   return analyzeLogs(logs, options);
+}
+
+/** Judges the reports of detectors, and empties their lines, which are no findings of their own. */
+function takeReports(log: NodeLog, options: LogCheckerOptions): Omit<SortedLines, 'warnings'> {
+  const { node } = log;
+  const lines = [...log.lines];
+  const normalized = lines.map(normalizeLine);
+  const reports = findDetectorReports(normalized);
+  const findCrash = createCrashMatcher(
+    (options.crashes ?? []).filter((crash) => crash.node === node && crash.detected !== undefined),
+  );
+  const locate = createLineLocator({ node, lines }, options);
+  const findings = reports.flatMap((found): RunFinding | [] => {
+    if (findCrash(normalized[found.at] ?? '', () => locate(found.at)) !== undefined) return [];
+    const report = addSources(found, options.system);
+    const origin = describeOrigin(locate(found.at));
+    const whole = normalized.slice(found.at, found.end);
+    const seen = { kind: 'logged-failure', node } as const;
+    return {
+      ...seen,
+      ...classifyReport(report),
+      summary: `${node} reported ${describeReport(report)}`,
+      ...(Number.isFinite(origin.latestNs) && { atNs: origin.latestNs }),
+      log: whole.filter((line) => line !== '').slice(0, maxExcerptLines),
+      ...judge({ ...seen, ...origin, lines: whole, manner: 'defect' }, options),
+    };
+  });
+  const taken = new Set(reports.flatMap(({ indexes }) => indexes));
+  return { log: { ...log, lines: lines.map((line, at) => (taken.has(at) ? '' : line)) }, findings };
+}
+
+function summarizeReports(findings: readonly RunFinding[]): JudgedVerdict | null {
+  const [{ report, node, atNs } = {}] = sortByStatus(findings);
+  const site = { anomaly: report?.kind, node, atNs };
+  return summarizeFindings('detectors', findings, { kind: 'statement', site });
 }
 
 interface SortedLines {

@@ -6,6 +6,7 @@ import { parseAssertion, parseGoal } from './assertions.ts';
 import { isProcessNote, removeTimeLabel } from './line-times.ts';
 import { fatalReport, listDeclaredPatterns } from './analyze.ts';
 import { detectException, maxReportLines, normalizeLine } from './uncaught-exceptions.ts';
+import { detectReport, endsReport, maxDetectorLines } from './detector-reports.ts';
 
 /** A longer line continues on the next one, with an overlap so that no match is split. */
 const maxLineLength = 16_384;
@@ -29,6 +30,8 @@ export class LogExcerpt {
   #scannedLines = 0;
   #addedLength = 0;
   #omittedLines = 0;
+  /** How many more lines may belong to a report that has not ended yet. */
+  #openReportLines = 0;
   #partialLine = '';
 
   /** `maxLength` is the number of characters of the tail, and of each kind of line. */
@@ -101,12 +104,23 @@ export class LogExcerpt {
     if (name !== undefined && !this.#isExpected(line)) {
       this.#keep(fatalReport.test(line) ? 'crash' : name, at);
     }
+    this.#scanForReport(normalized, at);
     const exception = detectException(normalized, at);
     if (exception === null) return;
     const { lines, message, isConclusive, span } = exception;
     if (lines.some((each) => this.#isExpected(each))) this.#keep('expected', ...span);
     else if (isConclusive) this.#keep('crash', ...span);
     else this.#keep(`trace ${findLogPattern(message, commonPatterns)?.name ?? ''}`, ...span);
+  }
+
+  /** A detector's report can be longer than the window, and is then kept line by line. */
+  #scanForReport(normalized: readonly string[], at: number): void {
+    const report = detectReport(normalized, at);
+    if (report !== undefined) this.#openReportLines = report.isComplete ? 0 : maxDetectorLines;
+    if (report?.isComplete === true) this.#keep('crash', at, report.end);
+    if (this.#openReportLines === 0) return;
+    this.#keep('crash', at);
+    this.#openReportLines = endsReport(normalized[at] ?? '') ? 0 : this.#openReportLines - 1;
   }
 
   #isExpected(line: string): boolean {

@@ -60,7 +60,7 @@ function nameFunctionOrLambda(frame: StackFrame, callers: readonly StackFrame[])
 }
 
 /** Leaves out what changes with an unrelated edit: parameters, Rust's hash, and the suffix of a compiler's clone. */
-function nameFunction({ name }: StackFrame): string {
+export function nameFunction({ name }: StackFrame): string {
   return name.replace(/(?<=\w)\(.*$|::h[\da-f]{16}$|(?:\.cold|\.[a-z_]+\.\d+)+$/, '');
 }
 

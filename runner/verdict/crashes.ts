@@ -33,6 +33,9 @@ import { type LineOrigin, describeOrigin } from '../logs/line-times.ts';
 import { type IncarnationSpan, hasStarted } from './incarnation-spans.ts';
 import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { findCrashingFunction, findThrowingFunction } from '../logs/stacks.ts';
+import { findFatalReport } from '../logs/detector-reports.ts';
+import { classifyReport, describeReport } from '../logs/detector-findings.ts';
+import { type DetectorReport } from '../../core/verdict/detector-report.ts';
 
 /** A node's process ended without being killed, or its log shows an uncaught exception. */
 export interface Crash {
@@ -46,6 +49,8 @@ export interface Crash {
   readonly log: readonly string[];
   /** The stack of the thread that crashed, if the simulator could read it. */
   readonly stack?: readonly StackFrame[];
+  /** The report with which a detector has ended it. */
+  readonly detected?: DetectorReport;
   /** The process did not start although all faults had been healed. */
   readonly failedAfterHealing?: true;
   /** dtest had asked the process to stop. */
@@ -89,6 +94,8 @@ export function observeExits(incarnation: IncarnationSpan): ObservedCrash[] {
 }
 
 function observeEnding(incarnation: IncarnationSpan, { exit, ...ending }: Ending): ObservedCrash {
+  const detected = observeDetectedEnding(incarnation, { exit, ...ending });
+  if (detected !== undefined) return detected;
   const { node, startNs, respondedNs, gaps } = incarnation;
   const { code, signal, failedCall, workAfterFailedCall, stack = [] } = exit;
   const lines = splitLog(exit.log).filter((line) => line !== '');
@@ -132,6 +139,35 @@ function observeEnding(incarnation: IncarnationSpan, { exit, ...ending }: Ending
       (isAbort(exit) || findThrowingFunction(log) !== undefined),
   };
   return { ...crash, seen, report: omitOtherDefects(report, seen) };
+}
+
+/** A detector that ends a process has said why, whatever its exit code and its last lines are. */
+function observeDetectedEnding(
+  { node, startNs, gaps }: IncarnationSpan,
+  { exit: { code, signal, log: text }, ...ending }: Ending,
+): ObservedCrash | undefined {
+  const lines = splitLog(text);
+  const detected = findFatalReport(lines, code);
+  if (detected === undefined) return undefined;
+  const cause = lines[detected.at] ?? '';
+  const whole = lines.slice(detected.at, detected.end);
+  const log = whole.filter((line) => line !== '').slice(0, maxExcerptLines);
+  const { atNs, wasStopping, isChild } = ending;
+  const seen: ProcessFailure = {
+    kind: 'crash',
+    node,
+    earliestNs: atNs,
+    latestNs: atNs,
+    code,
+    signal,
+    lines: whole,
+    manner: 'defect',
+    wasStopping,
+    isChild,
+    startNs,
+    gaps,
+  };
+  return { node, ...ending, code, signal, cause, log, detected, seen, report: [cause] };
 }
 
 /** Says where the end of a log names an error of the disk. */
@@ -321,7 +357,7 @@ export function checkCrashes(crashes: readonly JudgedCrash[]): JudgedVerdict | n
     kind: 'crashes',
     crashes: violations
       .slice(0, maxReportedCrashes)
-      .map(({ judgment, seen: _seen, report: _report, stack, ...crash }) => ({
+      .map(({ judgment, seen: _seen, report: _report, detected: _detected, stack, ...crash }) => ({
         ...crash,
         ...(stack && { stack }),
         summary: describeEnd({ ...crash, ...(stack && { stack }) }, judgment),
@@ -333,12 +369,13 @@ export function checkCrashes(crashes: readonly JudgedCrash[]): JudgedVerdict | n
 }
 
 function toFinding({ judgment, seen, ...crash }: JudgedCrash): RunFinding {
-  const { node, cause, log, stack } = crash;
+  const { node, cause, log, stack, detected } = crash;
+  const reason = detected === undefined ? cause : describeReport(detected);
   return {
     kind: 'crash',
     node,
-    ...classifyCrash(crash),
-    summary: `${describeEnd(crash, judgment)}${cause === '' ? '' : `: ${cause}`}`,
+    ...(detected === undefined ? classifyCrash(crash) : classifyReport(detected)),
+    summary: `${describeEnd(crash, judgment)}${reason === '' ? '' : `: ${reason}`}`,
     ...(Number.isFinite(seen.latestNs) && { atNs: seen.latestNs }),
     log,
     ...(stack && { stack }),

@@ -26,6 +26,7 @@ const maxWords: Readonly<Record<string, number>> = {
   'ci.md': 1100,
   'clients.md': 3300,
   'compose.md': 1900,
+  'detectors.md': 500,
   'evidence.md': 2100,
   'explore.md': 3100,
   'extending.md': 2100,

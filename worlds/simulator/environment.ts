@@ -49,7 +49,11 @@ export function randomGoroutines(
   const rng = rngOf(seed, 'goroutines');
   if (rng.float() < 0.25) return {};
   const stallingLocks = rng.pick([0, 0.1, 0.4]);
-  return { goroutines: { stallingLocks, maxStallMs: electionMs / rng.pick([100, 20]) } };
+  return { goroutines: { stallingLocks, maxStallMs: drawMaxStallMs(rng, electionMs) } };
+}
+
+export function drawMaxStallMs(rng: Rng, electionMs: number): number {
+  return electionMs / rng.pick([100, 20]);
 }
 
 /** Lets the clients of a program send in bursts, in a third of the seeds. */
@@ -74,8 +78,10 @@ export function steadyEnvironment({
   network,
   disk,
   clocks,
+  detectsRaces,
 }: SimulatedEnvironment): SimulatedEnvironment {
-  return { network: { ...network, loss: 0, reordering: 0 }, disk, clocks };
+  const steady = { network: { ...network, loss: 0, reordering: 0 }, disk, clocks };
+  return { ...steady, ...(detectsRaces && { detectsRaces }) };
 }
 
 /** Returns the conditions as facts of a run. */

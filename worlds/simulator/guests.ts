@@ -1,7 +1,9 @@
 // Chooses the guest of each program of a system. Go has its own, unless it needs cgo.
 import { rngOf } from '../../core/math/rng.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
-import { buildForSimulator } from './go/build.ts';
+import { UsageError } from '../../core/failure.ts';
+import { type GoPackage, listNodePackages } from '../../core/system/system.ts';
+import { buildForSimulator, buildWithDetector } from './go/build.ts';
 import type { CoverageCollector } from './go/coverage.ts';
 import { createGoGuest } from './go/guest.ts';
 import { type LockSites, chooseLockSites } from './go/lock-sites.ts';
@@ -39,7 +41,9 @@ export function createGuests(
     if (source === undefined || built?.hasOverlay !== true)
       return createNativeGuest({ executable: built?.path, programFiles, limits, stalls });
     lockSites ??= chooseLockSites(conditions?.goroutines, built.root, rngOf(seed, 'locks'));
-    return createGoGuest(built.path, {
+    const detectsRaces = conditions?.detectsRaces === true;
+    return createGoGuest(detectsRaces ? requireDetector(source) : built.path, {
+      detectsRaces,
       sources: { source, root: built.root },
       lockSites,
       onLockOrder: (places) => coverage.lockOrders.add(places),
@@ -47,10 +51,31 @@ export function createGuests(
     });
   };
   if (go === undefined) inputs.add(nativeInputs);
+  const reason = conditions?.detectsRaces
+    ? undefined
+    : explainMissedRaces(listNodePackages(launch));
+  const missedRaces = reason !== undefined && { missedRaces: reason };
   return {
-    facts: go === undefined ? {} : { go: buildForSimulator(go).version },
+    facts: go === undefined ? {} : { go: buildForSimulator(go).version, ...missedRaces },
     collectFacts: () => ({ ...programFiles.toFacts(), ...inputs.toFacts(), ...limits.toFacts() }),
     createClientGuest,
     getGuest: (id) => inputs.watch(createNode(id)),
   };
+}
+
+/** A saved plan may ask for the detector where it is no longer available. */
+function requireDetector(source: GoPackage): string {
+  const { races } = buildWithDetector(source);
+  if (races.seeds !== 'none' && races.program !== undefined) return races.program.path;
+  throw new UsageError(
+    `expected the race detector, with which this run was planned, but ${races.seeds === 'none' ? races.reason : 'it was not built'}`,
+  );
+}
+
+/** Says why a run whose plan has no race detector looks for no races, unless its programs bring their own. */
+function explainMissedRaces(sources: readonly GoPackage[]): string | undefined {
+  const programs = sources.map(buildForSimulator);
+  const [reason] = programs.flatMap(({ races }) => (races.seeds === 'none' ? races.reason : []));
+  if (reason !== undefined || !programs.some(({ hasOverlay }) => hasOverlay)) return reason;
+  return 'about one seed in four has the race detector; GOFLAGS=-race selects every seed';
 }

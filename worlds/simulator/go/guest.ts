@@ -19,6 +19,8 @@ export interface GoGuestOptions {
   /** Gets the places of two calls that take the same locks in opposite orders. */
   readonly onLockOrder?: (places: string) => void;
   readonly onCoverage?: (dump: CoverageDump) => void;
+  /** Whether the program was built with the race detector. */
+  readonly detectsRaces?: boolean;
 }
 
 /** The first argument of the requests that guest/host/host.go adds. */
@@ -44,6 +46,10 @@ export function createGoGuest(executable: string, options: GoGuestOptions = {}):
         HOME: virtualPaths.home,
         ...given.environment,
         GOMAXPROCS: '1',
+        // The detector would create its own log on the real machine.
+        ...(options.detectsRaces === true && {
+          GORACE: `${given.environment.GORACE ?? ''} log_path=stderr`,
+        }),
       };
       const channel = given.launcher.start({ executable, args, environment });
       return new GoProcess({ ...given, runtime, channel });

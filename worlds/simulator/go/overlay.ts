@@ -94,6 +94,8 @@ function listRuntimeEdits({ minor, arch }: GoToolchain): Edits {
     'runtime/cgo_mmap.go': [prepend('mmap', 'if addr == nil { addr = simPlaceMapping(n) }')],
     [`runtime/asm_${arch}.s`]: [[/^TEXT runtime·rt0_go\(.*/m, `$&; ${stackSwitches[arch] ?? ''}`]],
     'runtime/vdso_linux.go': disable('vdsoauxv'),
+    // `racefini` would exit through the C library, which race-detector.ts leaves out.
+    'runtime/race.go': [...disable('racefini'), [/if !iscgo\b/, 'if false']],
     'runtime/debug.go': [
       prepend('GOMAXPROCS', 'return 1'),
       ...(minor >= 25 ? disable('SetDefaultGOMAXPROCS') : []),

@@ -49,7 +49,8 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the Go sources', () => {
     const gofmt = join(findToolchain({ directory, path: '.' }).root, 'bin/gofmt');
     expect((await execa(gofmt, ['-d', import.meta.dirname, example])).stdout).toBe('');
     for (const cwd of [directory, example]) await execa('go', ['vet', './...'], { cwd });
-    await execa('go', ['vet', '../guest/self-test/main.go'], { cwd: directory });
+    for (const test of ['self-test', 'race-test'])
+      await execa('go', ['vet', `../guest/${test}/main.go`], { cwd: directory });
   });
 
   it('are not applied to a runtime in which an edit does not match', () => {
@@ -62,7 +63,8 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the Go sources', () => {
     );
   });
 
-  it.each(['-race', '-coverpkg=all'])('are not built with %s', (flag) => {
+  it('are not built with coverage of the standard library', () => {
+    const flag = '-coverpkg=all';
     vi.stubEnv('GOFLAGS', flag);
     expect(() => buildForSimulator({ directory, path: './calls' })).toThrow(flag);
   });

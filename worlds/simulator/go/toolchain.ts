@@ -19,11 +19,16 @@ export interface SelfTest {
 }
 
 export interface PreparedToolchain {
+  /** Its directory in the cache, which has the overlay and the sources of the self-tests. */
+  readonly cache: string;
   /** These build with the overlay. */
   readonly options: GoOptions;
   /** Absent once it has passed. */
   readonly selfTest?: SelfTest;
 }
+
+/** The variables with which a self-test is built. */
+export const outsideModules = { GOFLAGS: '-mod=', GOWORK: 'off', GO111MODULE: 'off' } as const;
 
 /** Writes the overlay of a new toolchain, and builds its self-test. */
 export function* prepareToolchain(toolchain: GoToolchain): Build<PreparedToolchain> {
@@ -52,7 +57,7 @@ export function* prepareToolchain(toolchain: GoToolchain): Build<PreparedToolcha
     },
   };
   const passedPath = join(cache, 'tested');
-  if (existsSync(passedPath)) return { options };
+  if (existsSync(passedPath)) return { cache, options };
 
   // Another process may be building with these files.
   const publish = (name: string, create: (path: string) => void): string => {
@@ -77,12 +82,13 @@ export function* prepareToolchain(toolchain: GoToolchain): Build<PreparedToolcha
   );
   write('overlay.json', JSON.stringify({ Replace: Object.fromEntries(replacements) }));
   write('self-test.go', readFileSync(join(guestDirectory, 'self-test/main.go'), 'utf8'));
-  const env = { ...options.env, GOFLAGS: '-mod=', GOWORK: 'off', GO111MODULE: 'off' };
+  write('race-test.go', readFileSync(join(guestDirectory, 'race-test/main.go'), 'utf8'));
+  const env = { ...options.env, ...outsideModules };
   const { version } = toolchain;
   try {
     const source = { directory: cache, path: 'self-test.go' };
     const { path } = yield* buildGoProgram(source, { ...options, env });
-    return { options, selfTest: { path, version, passedPath } };
+    return { cache, options, selfTest: { path, version, passedPath } };
   } catch (error) {
     throw createSelfTestError(version, messageOf(error));
   }

@@ -1,8 +1,10 @@
 import { alignUp } from './abi.ts';
 
-/** `SHARED_START` and `SHARED_END` of ../native/guest/guest.h, far from a guest's own mappings. */
-const firstAddress = 0x2000_0000_0000;
-const endAddress = 0x3f00_0000_0000;
+/** The shared ranges of ../native/guest/guest.h. The second takes what does not fit into the first. */
+const sharedRanges = [
+  [0x5500_0000_0000, 0x5600_0000_0000],
+  [0x3900_0000_0000, 0x5000_0000_0000],
+] as const;
 const placementBytes = 1 << 21;
 
 /** The addresses that the host has given to the mappings of a process. */
@@ -16,14 +18,17 @@ export class AddressRanges {
     return copy;
   }
 
-  /** Returns the lowest free address. A gap follows each mapping, so that an overrun faults. */
+  /** Returns the first free address. A gap follows each mapping, so that an overrun faults. */
   findFree(length: number): number | undefined {
-    let address = firstAddress;
-    for (const { from, to } of this.#taken) {
-      if (address + length < from) break;
-      address = Math.max(address, alignUp(to + 1, placementBytes));
+    for (const [firstAddress, endAddress] of sharedRanges) {
+      let address: number = firstAddress;
+      for (const { from, to } of this.#taken) {
+        if (address + length < from) break;
+        address = Math.max(address, alignUp(to + 1, placementBytes));
+      }
+      if (address + length < endAddress) return address;
     }
-    return address + length < endAddress ? address : undefined;
+    return undefined;
   }
 
   take(from: number, to: number): void {

@@ -238,7 +238,7 @@ export class AddressSpace {
 
   #place(length: number): number {
     return (
-      this.#ranges.findFree(length) ?? refuse('more than 31 TiB of shared mappings in one process')
+      this.#ranges.findFree(length) ?? refuse('more than 23 TiB of shared mappings in one process')
     );
   }
 

@@ -13,7 +13,7 @@ const routinelyTried = 'rseq clone3 pkey_alloc get_mempolicy set_mempolicy mbind
 const optional = `
   statx openat2 pidfd_open io_uring_setup io_uring_enter io_uring_register inotify_init inotify_init1
   perf_event_open sched_getattr sched_setattr name_to_handle_at adjtimex clock_adjtime seccomp
-  landlock_create_ruleset process_vm_readv personality keyctl userfaultfd tee`
+  landlock_create_ruleset process_vm_readv keyctl userfaultfd tee`
   .trim()
   .split(/\s+/);
 

@@ -101,6 +101,7 @@ function createProcessDirectory(process: Process, thread: number): Directory {
       cmdline: () => `${executable.args.join('\0')}\0`,
       comm: () => `${threads.get(thread) ?? ''}\n`,
       cwd: () => new Symlink(process.cwd.getPath()),
+      environ: () => process.environment.map((variable) => `${variable}\0`).join(''),
       exe: () => new Symlink(executable.program.file.getPath()),
       fd: () =>
         createDirectory(

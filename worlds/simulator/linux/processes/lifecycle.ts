@@ -52,6 +52,7 @@ export function startFirstProcess(
     session: pid,
     ignoresChildren: false,
     executable: launch.executable,
+    environment: launch.environment,
     descriptors: new DescriptorTable(pid),
     unixNames: new Map(),
     limits: new Map([[stackLimit, encodeLongs(defaultStackBytes, -1)]]),
@@ -146,7 +147,9 @@ function load(process: Process, launch: Launch): void {
           Math.min(Math.max(limit, defaultStackBytes), maxStackBytes),
           image.memory.pageBytes,
         );
-  kernel.loader.load(image, { ...launch, pid, stackBytes, rng });
+  const environment = kernel.loader.adaptEnvironment(launch);
+  kernel.loader.load(image, { ...launch, environment, pid, stackBytes, rng });
+  process.environment = environment;
   process.executable = executable;
   process.threads.set(pid, executable.program.file.name.slice(0, maxThreadNameBytes));
   process.wakeNs = 0;

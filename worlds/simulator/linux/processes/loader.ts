@@ -62,6 +62,8 @@ export type Place = Pick<CallContext, 'files' | 'cwd'>;
 export interface Loader {
   /** Follows the `#!` lines of scripts to a program, or fails as `execve` does. */
   findExecutable(place: Place, path: string, args: readonly string[]): Executable;
+  /** Returns the variables that a program gets, which are usually the given ones. */
+  adaptEnvironment(launch: Launch): readonly string[];
   /** Starts a real process without a program. */
   createImage(): ProcessImage;
   /** Maps a program into a new image. The program begins in the process's next turn. */

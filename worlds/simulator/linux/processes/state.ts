@@ -126,6 +126,8 @@ export interface Process extends CallContext, OwnState {
   memory: GuestMemory;
   addressSpace: AddressSpace;
   executable: Executable;
+  /** The variables with which its program began. */
+  environment: readonly string[];
   /** Undefined for the first process and for orphans. */
   parent: Process | undefined;
   group: number;

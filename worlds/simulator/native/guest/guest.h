@@ -49,17 +49,23 @@ typedef uint64_t SignalSet;
 #define PAGE_BYTES 4096L
 
 // The address space, which has 47 bits. ../loader/layout.ts has the parts that the host maps.
+// ThreadSanitizer accepts a program's memory only from SHARED_START to PRIVATE_END, and the shadow
+// memory of every sanitizer ends below LARGE_SHARED_START. The large ranges take what does not fit
+// into the others.
 #define LOWEST_ADDRESS 0x10000L
-#define SHARED_START 0x200000000000L
-#define SHARED_END 0x3f0000000000L
-#define GUEST_START 0x400000000000L
+#define LARGE_SHARED_START 0x390000000000L
+#define LARGE_SHARED_END 0x500000000000L
+#define SHARED_START 0x550000000000L
+#define SHARED_END 0x560000000000L
+#define GUEST_START 0x561000000000L
 // For a processor that steps through copies of instructions.
-#define STEP_PAGE 0x4000f0000000L
-#define TRAP_STACKS_START 0x400100000000L
-#define TRAP_STACKS_END 0x400110000000L
-#define HEAP_START 0x401000000000L
-#define PRIVATE_START 0x410000000000L
-#define PRIVATE_END 0x6f0000000000L
+#define STEP_PAGE 0x5610f0000000L
+#define TRAP_STACKS_START 0x561100000000L
+#define TRAP_STACKS_END 0x561110000000L
+#define HEAP_START 0x562000000000L
+#define PRIVATE_START 0x563000000000L
+#define PRIVATE_END 0x5a0000000000L
+#define LARGE_PRIVATE_END 0x6f0000000000L
 
 #define MICROSECOND 1000L
 #define MILLISECOND 1000000L

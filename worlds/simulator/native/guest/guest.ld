@@ -2,7 +2,7 @@
 /* It keeps unwind information for debuggers, but no symbols, which would hide the program's. */
 ENTRY(_start)
 SECTIONS {
-  . = 0x400000000000;
+  . = 0x561000000000;
   .text : {
     *(.gate)
     . = ALIGN(4096);

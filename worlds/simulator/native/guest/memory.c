@@ -1,6 +1,7 @@
 // Private memory is real, but the guest chooses its addresses, so that they are the same in every
-// run. It never reuses one. The host maps files, and handles every call on memory that may be
-// shared.
+// run. It reuses one only after all others. The host maps files, and handles every call on memory
+// that may be shared.
+// cspell:ignore NOHUGEPAGE
 #include "guest.h"
 
 #include <sys/mman.h>
@@ -8,7 +9,17 @@
 // No mapping can be larger, which leaves addresses for others.
 #define MAX_MAPPING_BYTES (1UL << 44)
 
-static long next_address = PRIVATE_START;
+// A larger one would leave too few of the addresses that ThreadSanitizer accepts.
+#define MAX_USUAL_BYTES (1L << 40)
+
+typedef struct {
+  long start;
+  long end;
+  long next;
+} Pool;
+
+static Pool usual_pool = {PRIVATE_START, PRIVATE_END, PRIVATE_START};
+static Pool large_pool = {PRIVATE_END, LARGE_PRIVATE_END, PRIVATE_END};
 static long heap_end = HEAP_START;
 
 // Encloses the shared mappings that the program has put at addresses of its own choice.
@@ -19,21 +30,19 @@ static long align_up(long length) {
   return (length + page_bytes - 1) & -page_bytes;
 }
 
-bool may_be_shared(long address, long length) {
+static bool is_in_shared_range(long address, long length) {
   return (address < SHARED_END && address + length > SHARED_START) ||
+         (address < LARGE_SHARED_END && address + length > LARGE_SHARED_START);
+}
+
+bool may_be_shared(long address, long length) {
+  return is_in_shared_range(address, length) ||
          (address < fixed_shared_end && address + length > fixed_shared_start);
 }
 
 // The host must make any other store, or report the bad address.
 bool can_store(Argument address, long length) {
   return address.value >= PAGE_BYTES && length >= 0 && !may_be_shared(address.value, length);
-}
-
-static long take_addresses(long length) {
-  const long address = next_address;
-  next_address += align_up(length);
-  if (next_address > PRIVATE_END) refuse("a process that maps more than 46 TiB in its life");
-  return address;
 }
 
 // The program is not to blame if the real machine runs out of memory.
@@ -49,6 +58,30 @@ static long map_at(Call call, long address, int added_flags) {
   const bool is_own =
       (call.args[3].integer & MAP_ANONYMOUS) && !may_be_shared(address, call.args[1].value);
   return is_own ? check_memory(call_kernel(&call)) : forward_call(&call);
+}
+
+// Returns -EEXIST if it finds no room.
+static long map_in_pool(const Call *call, Pool *pool) {
+  const long max_stride = 1L << 34;
+  const long length = align_up(call->args[1].value);
+  for (int pass = 0; pass < 2; pass++) {
+    // The stride grows, because the mapping in the way may be far larger than this one.
+    for (long stride = length; pool->next + length <= pool->end;
+         stride = min(2 * stride, max_stride)) {
+      const long result = map_at(*call, pool->next, MAP_FIXED_NOREPLACE);
+      pool->next += result == -EEXIST ? stride : length;
+      if (result != -EEXIST) return result;
+    }
+    pool->next = pool->start;
+  }
+  return -EEXIST;
+}
+
+static long map_anywhere(const Call *call) {
+  long result = call->args[1].value < MAX_USUAL_BYTES ? map_in_pool(call, &usual_pool) : -EEXIST;
+  if (result == -EEXIST) result = map_in_pool(call, &large_pool);
+  if (result == -EEXIST) refuse("more than 21 TiB of private mappings in one process");
+  return result;
 }
 
 // The second GiB is small, so its addresses are used again.
@@ -70,14 +103,11 @@ static long map(const Call *call) {
   const long length = call->args[1].value;
   const int flags = call->args[3].integer;
   const bool is_fixed = flags & (MAP_FIXED | MAP_FIXED_NOREPLACE);
-  if (is_fixed && wanted + length > GUEST_START && wanted < TRAP_STACKS_END) {
-    refuse("a mapping at the simulator's own addresses, such as that of a sanitizer");
-  }
-  if (is_fixed && (size_t)length > MAX_MAPPING_BYTES / 2)
-    refuse("a fixed mapping of more than 8 TiB, such as that of a sanitizer");
-  if ((flags & MAP_HUGETLB) || (size_t)length > MAX_MAPPING_BYTES) return -ENOMEM;
+  if (is_fixed && wanted + length > GUEST_START && wanted < TRAP_STACKS_END)
+    refuse("a mapping at the simulator's own addresses");
+  if ((flags & MAP_HUGETLB) || (!is_fixed && (size_t)length > MAX_MAPPING_BYTES)) return -ENOMEM;
   if (flags & MAP_SHARED) {
-    if (is_fixed && (wanted < SHARED_START || wanted >= SHARED_END)) {
+    if (is_fixed && !is_in_shared_range(wanted, 1)) {
       fixed_shared_start = min(fixed_shared_start, wanted);
       fixed_shared_end = max(fixed_shared_end, wanted + align_up(length));
     }
@@ -85,11 +115,12 @@ static long map(const Call *call) {
   }
   if (is_fixed) return map_at(*call, wanted, 0);
   if (flags & MAP_32BIT) return map_low(call);
-  const bool is_usable = wanted >= LOWEST_ADDRESS &&
-                         wanted + length <= (wanted < PRIVATE_START ? SHARED_START : next_address);
-  long result = is_usable ? map_at(*call, wanted & -page_bytes, MAP_FIXED_NOREPLACE) : -EEXIST;
-  while (result == -EEXIST) result = map_at(*call, take_addresses(length), MAP_FIXED_NOREPLACE);
-  return result;
+  const bool is_usable = wanted < PRIVATE_START
+                             ? wanted >= LOWEST_ADDRESS && wanted + length <= LARGE_SHARED_START
+                             : wanted <= LARGE_PRIVATE_END - length;
+  const long result =
+      is_usable ? map_at(*call, wanted & -page_bytes, MAP_FIXED_NOREPLACE) : -EEXIST;
+  return result == -EEXIST ? map_anywhere(call) : result;
 }
 
 static long remap(const Call *call) {
@@ -101,8 +132,13 @@ static long remap(const Call *call) {
   // musl finds the end of the main stack by the first page that gives this error.
   if (KERNEL(msync, args[0].value, args[1].value, MS_ASYNC) == -ENOMEM) return -EFAULT;
   if (!(flags & MREMAP_MAYMOVE) || (size_t)length > MAX_MAPPING_BYTES) return -ENOMEM;
-  return check_memory(KERNEL(mremap, args[0].value, args[1].value, length, flags | MREMAP_FIXED,
-                             take_addresses(length)));
+  // The move replaces whatever is at its target, so that must be reserved first.
+  const Call reservation = {SYS_mmap,
+                            {{0}, {length}, {PROT_NONE}, {MAP_PRIVATE | MAP_ANONYMOUS}, {-1}}};
+  const long target = map_anywhere(&reservation);
+  if (target < 0) return target;
+  return check_memory(
+      KERNEL(mremap, args[0].value, args[1].value, length, flags | MREMAP_FIXED, target));
 }
 
 static long move_break(long end) {
@@ -131,6 +167,10 @@ static long advise(const Call *call) {
   case MADV_WIPEONFORK:
   case MADV_KEEPONFORK:
     return call_kernel(call);
+  // With huge pages, the sparse shadow memory of a sanitizer would fill the real machine.
+  case MADV_NOHUGEPAGE:
+    call_kernel(call);
+    return 0;
   default: {
     // The other advice of Linux 6.1 leaves the content alone.
     enum { LAST_ADVICE = 25 };

@@ -97,6 +97,7 @@ typedef struct {
   long pid;
   // A thread yields after one in this many steps. With 0, threads run in a fixed order.
   long steps_per_yield;
+  long has_sanitizer;
   uint64_t seed;
   SignalSet mask;
   SignalSet ignored;

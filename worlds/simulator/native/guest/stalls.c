@@ -31,6 +31,11 @@ void stall_at_site(long site) {
 // All calls come from a few places in the C library, so the depth of the stack stands for the
 // caller.
 void stall_before_call(const Call *call) {
+  // A sanitizer prints a report line by line. If a kill cut it short, it would pass for another
+  // bug.
+  enum { STANDARD_ERROR = 2 };
+  if (setup.has_sanitizer && call->number == SYS_write && call->args[0].integer == STANDARD_ERROR)
+    return;
   const long site =
       (call->number * PAGE_BYTES + get_stack_pointer(current->frame) % PAGE_BYTES) % SITES;
   // Channels and queues wake their receivers with a futex.

@@ -1,4 +1,5 @@
 // What the simulator must know about a program or a library. A real file is analyzed only once.
+// cspell:ignore asan lsan tsan
 import { hash } from 'node:crypto';
 import type { RegularFile } from '../../linux/files/inodes.ts';
 import type { Patch } from '../processor.ts';
@@ -9,6 +10,7 @@ import {
   type ElfSymbol,
   listSymbols,
   mapCode,
+  namesSymbol,
   parseElf,
   readString,
   toOffset,
@@ -18,6 +20,9 @@ export interface Binary extends Elf {
   readonly patches: readonly Patch[];
   /** In glibc, all versions of each of `lockFunctions`. */
   readonly locks: readonly (readonly ElfSymbol[])[];
+  /** AddressSanitizer includes LeakSanitizer. */
+  readonly hasLeakSanitizer: boolean;
+  readonly hasThreadSanitizer: boolean;
 }
 
 const analyzed = new Map<string, Binary | undefined>();
@@ -45,6 +50,8 @@ function analyze(file: Buffer, name: string): Binary | undefined {
   return {
     ...elf,
     patches: processor.findPatches(file, mapCode(file, elf)),
+    hasLeakSanitizer: ['__asan_init', '__lsan_init'].some((each) => namesSymbol(file, each)),
+    hasThreadSanitizer: namesSymbol(file, '__tsan_func_entry'),
     locks: lockFunctions.map((lock) =>
       exported.filter(({ nameOffset }) => readString(file, nameOffset) === lock),
     ),

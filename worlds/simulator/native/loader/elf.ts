@@ -1,4 +1,5 @@
 // Reads 64-bit ELF files: their segments, symbols and functions.
+// cspell:ignore dynstr strtab
 import { hasFlag, readLong } from '../../linux/abi.ts';
 import type { CodeMap, Range } from '../processor.ts';
 import { processor } from '../processors.ts';
@@ -98,6 +99,14 @@ function findSection(file: Buffer, name: string): Section | undefined {
   const sections = listSections(file);
   const namesOffset = sections[file.readUInt16LE(62)]?.offset ?? 0;
   return sections.find(({ nameOffset }) => readString(file, namesOffset + nameOffset) === name);
+}
+
+/** Whether a file defines or needs a symbol whose name ends like this. */
+export function namesSymbol(file: Buffer, name: string): boolean {
+  return ['.dynstr', '.strtab'].some((table) => {
+    const { offset = 0, size = 0 } = findSection(file, table) ?? {};
+    return file.subarray(offset, offset + size).includes(`${name}\0`);
+  });
 }
 
 const functionType = 2;

@@ -6,6 +6,7 @@ import { routes } from '../routes.ts';
 import { type ElfExecutable, findExecutable } from './executable.ts';
 import { Image, type ImageOptions } from './image.ts';
 import { loadProgram } from './load.ts';
+import { prepareSanitizer } from './sanitizers.ts';
 
 export interface LoaderOptions extends ImageOptions {
   /** A thread yields after one in this many steps. With 0, threads run in a fixed order. */
@@ -15,6 +16,8 @@ export interface LoaderOptions extends ImageOptions {
 export function createLoader(options: LoaderOptions): Loader {
   return {
     findExecutable,
+    adaptEnvironment: ({ executable, environment }) =>
+      prepareSanitizer(executable as ElfExecutable, environment),
     createImage: () => Image.start(options),
     load: (image, load) => setUp(image as Image, load, options.stepsPerYield),
     noteOpened: (file) => options.programFiles.addOpened(file),
@@ -30,10 +33,12 @@ function setUp(image: Image, options: LoadOptions, stepsPerYield: number): void 
     stackBytes,
     rng,
   });
+  const { binary } = (executable as ElfExecutable).program;
+  const hasSanitizer = binary.hasLeakSanitizer || binary.hasThreadSanitizer;
   image.memory.store(
     image.symbols.setup,
     Buffer.concat([
-      encodeLongs(entry, stackPointer, pid, stepsPerYield),
+      encodeLongs(entry, stackPointer, pid, stepsPerYield, Number(hasSanitizer)),
       drawBytes(8, rng),
       signalSets,
       routes,

@@ -1,5 +1,10 @@
 package host
 
+import (
+	"internal/abi"
+	kernel "internal/runtime/syscall/linux"
+)
+
 // DieWithParent makes the kernel end the program with dtest, even if it never waits again.
 func DieWithParent() {
 	const setParentDeathSignal, sigkill = 1, 9
@@ -12,15 +17,13 @@ type instruction struct {
 	value           uint32
 }
 
+const loadWord, jumpIfEqual, jumpIfAtLeast, decide = 0x20, 0x15, 0x35, 0x06
+const callNumber, lowAddress, highAddress = 0, 8, 12
+const trap, allow = 0x30000, 0x7fff0000
+
 // TrapCalls turns each system call that is made in a range of the program's code into SIGSYS. An
 // emulator may lack seccomp. Such calls then reach the kernel, and a run that depends on one does not repeat.
 func TrapCalls(from, to uintptr) {
-	const (
-		loadWord, jumpIfEqual, jumpIfAtLeast, decide = 0x20, 0x15, 0x35, 0x06
-		lowAddress, highAddress                      = 8, 12
-		trap, allow                                  = 0x30000, 0x7fff0000
-		noNewPrivileges, setFilter, allowSpeculation = 38, 1, 4
-	)
 	filter := [...]instruction{
 		{loadWord, 0, 0, highAddress},
 		{jumpIfEqual, 0, 4, 0},
@@ -30,6 +33,33 @@ func TrapCalls(from, to uintptr) {
 		{decide, 0, 0, trap},
 		{decide, 0, 0, allow},
 	}
+	addFilter(filter[:])
+}
+
+// DetectorEnd is an address after the race detector, which is linked first, and before all calls of Go.
+func DetectorEnd() uintptr {
+	return abi.FuncPCABIInternal(kernel.Syscall6)
+}
+
+// TrapDetector traps the calls with which the race detector reports and exits. Its others manage its own
+// memory, also before the runtime handles signals.
+func TrapDetector() {
+	filter := [...]instruction{
+		{loadWord, 0, 0, highAddress},
+		{jumpIfEqual, 0, 6, 0},
+		{loadWord, 0, 0, lowAddress},
+		{jumpIfAtLeast, 4, 0, uint32(DetectorEnd())},
+		{loadWord, 0, 0, callNumber},
+		{jumpIfEqual, 1, 0, SysWrite},
+		{jumpIfEqual, 0, 1, sysExitGroup},
+		{decide, 0, 0, trap},
+		{decide, 0, 0, allow},
+	}
+	addFilter(filter[:])
+}
+
+func addFilter(filter []instruction) {
+	const noNewPrivileges, setFilter, allowSpeculation = 38, 1, 4
 	program := struct {
 		length int
 		first  *instruction

@@ -2,7 +2,20 @@
 
 package net
 
-import "os"
+import (
+	"internal/race"
+	"os"
+)
+
+// Set only for the race detector. A lookup takes a lock and reads a file, and so orders goroutines
+// that Linux would not.
+var simKnownIP IP
+
+func init() {
+	if race.Enabled {
+		simKnownIP = simOwnIP()
+	}
+}
 
 func simInterfaces(index int) ([]Interface, error) {
 	ip := simOwnIP()
@@ -37,6 +50,9 @@ func simInterfaceAddrs(of *Interface) ([]Addr, error) {
 }
 
 func simOwnIP() IP {
+	if simKnownIP != nil {
+		return append(IP(nil), simKnownIP...)
+	}
 	name, _ := os.Hostname()
 	addresses, _ := lookupStaticHost(name)
 	return ParseIP(addresses[0])

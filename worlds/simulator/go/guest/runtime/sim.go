@@ -20,6 +20,8 @@ const (
 	simMaxSleepNs = 1000e9
 	// The CPU time after which a program that has not blocked is refused.
 	simMaxTurnSeconds = 10
+	// Code takes about this many times as long with the race detector.
+	simRaceSlowdown = 10
 )
 
 var (
@@ -211,7 +213,11 @@ func simIsStuck() bool {
 	if simWatchedTurn != host.Turn {
 		simWatchedTurn, simTurnSeconds = host.Turn, 0
 	}
-	if simTurnSeconds++; simTurnSeconds <= simMaxTurnSeconds || host.Busy {
+	maxSeconds := int32(simMaxTurnSeconds)
+	if raceenabled {
+		maxSeconds *= simRaceSlowdown
+	}
+	if simTurnSeconds++; simTurnSeconds <= maxSeconds || host.Busy {
 		return false
 	}
 	simReport("a goroutine that computes or spins without ever blocking (try a sleep in its loop)")

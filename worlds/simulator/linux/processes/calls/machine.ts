@@ -55,6 +55,8 @@ export const machineCalls: Calls = {
   getcpu: (process, args) => fill(process, args.slice(0, 2), encodeIntegers(0)),
   // The kernel returns 20 minus the nice value.
   getpriority: () => 20,
+  // `ADDR_NO_RANDOMIZE`. A sanitizer that does not see it executes its program again.
+  personality: () => 0x40000,
   clock_getres: (process, [, address]) => fill(process, [address], encodeLongs(0, 1)),
   times(process, [address]) {
     fill(process, [address], encodeLongs(0, 0, 0, 0));

@@ -58,3 +58,20 @@ IDIOM(reused_mappings) {
     SHOW(munmap(probe, length));
   }
 }
+
+// The same with private memory. What it keeps must survive when addresses are used again.
+IDIOM(reused_private_mappings) {
+  enum { ROUNDS = 100 };
+  const int flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE;
+  char *kept[ROUNDS];
+  for (int round = 0; round < ROUNDS; round++) {
+    const size_t length = round % 2 == 0 ? 900L << 30 : 3L << 40;
+    munmap(mmap(NULL, length, PROT_NONE, flags, -1, 0), length);
+    char *small = mmap(NULL, 1, PROT_READ | PROT_WRITE, flags, -1, 0);
+    *small = (char)round;
+    kept[round] = mremap(small, 1, 1 << 20, MREMAP_MAYMOVE);
+  }
+  int intact = 0;
+  for (int round = 0; round < ROUNDS; round++) intact += *kept[round] == round;
+  SHOW(intact);
+}

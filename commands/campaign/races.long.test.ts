@@ -1,0 +1,70 @@
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { bin } from '../../cli/testing/installation.ts';
+import { isLinux } from '../../core/host/platform.ts';
+import { isInstalled } from '../../core/testing/programs.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { isArm64 } from '../../worlds/simulator/linux/abi.ts';
+
+const cwd = createSuiteDirectory();
+const main = join(cwd, 'main.go');
+
+beforeAll(() => {
+  cpSync(join(import.meta.dirname, '../../worlds/simulator/go/testing/racy/main.go'), main);
+  writeFileSync(join(cwd, 'go.mod'), 'module racy\n\ngo 1.24\n');
+  writeFileSync(
+    join(cwd, 'dtest.system.mjs'),
+    `import { defineSystem, http } from 'dtest';
+    export default defineSystem({
+      name: 'racy', go: '.', nodes: 1, inMemory: true,
+      command: ({ program, address }) => [program, address, process.env.RACES],
+      client: http({ read: 'GET /{key}', write: 'PUT /{key}/{value}' }),
+    });`,
+  );
+});
+
+function dtest(races: string, args: readonly string[], goFlags = '') {
+  const env = { RACES: races, GOFLAGS: `-buildvcs=false ${goFlags}`, NO_COLOR: '1' };
+  return execa(process.execPath, [bin, ...args], { cwd, env, reject: false });
+}
+
+async function runCampaign(races: string, goFlags?: string) {
+  const args = ['campaign', '--seeds', '4..11', '--workers', '1', '--json'];
+  const { exitCode, stdout } = await dtest(races, args, goFlags);
+  const summary = JSON.parse(stdout) as {
+    bugs: { title: string }[];
+    outcomes: { invalid: number };
+    obligations: { name: string; reason?: string }[];
+  };
+  const untried = summary.obligations.find(({ name }) => name === 'data races')?.reason;
+  return { exitCode, titles: summary.bugs.map(({ title }) => title), untried, ...summary.outcomes };
+}
+
+describe.skipIf(!isLinux() || isArm64 || !isInstalled('go'))('a campaign of a Go program', () => {
+  it('looks for data races by default, and the simulator causes none', async () => {
+    expect(await runCampaign('none')).toMatchObject({ exitCode: 0, untried: undefined });
+  });
+
+  it('says that it has not looked for them with -race=false', async () => {
+    const untried = 'GOFLAGS has -race=false';
+    expect(await runCampaign('requests', '-race=false')).toMatchObject({ exitCode: 0, untried });
+  });
+
+  it('has the detector in every seed with -race', async () => {
+    expect((await runCampaign('requests', '-race')).invalid).toBeGreaterThan(2);
+  });
+
+  it('passes with a known race after an edit, and fails with another one beside it', async () => {
+    const titles = ['data race in main.serve `requests++`'];
+    expect(await runCampaign('requests')).toMatchObject({ exitCode: 1, invalid: 2, titles });
+    expect((await dtest('requests', ['remember', 'store/latest'])).exitCode).toBe(0);
+
+    writeFileSync(main, readFileSync(main, 'utf8').replace('\tmutex.Lock()', '\n\n$&'));
+    expect(await runCampaign('requests')).toMatchObject({ exitCode: 0 });
+    const both = await runCampaign('requests,size');
+    expect(both.exitCode).toBe(1);
+    expect(both.titles).toContain('data race in main.serve `size += len(value)`');
+  });
+});
