@@ -50,6 +50,7 @@ function describeViolation(violation: LinkedViolation): CauseViolation {
     signature: finding?.cause ?? failure?.signature ?? scene.part.checker,
     ...(isRule(violation) && { isRule: true as const }),
     ...(finding?.isUnnamed && { isUnnamed: finding.isUnnamed }),
+    ...(finding?.hasLostData && { hasLostData: finding.hasLostData }),
     ...(finding?.unreadSignal !== undefined && { unreadSignal: finding.unreadSignal }),
     summary,
     atNs: Number.isFinite(atNs) ? atNs : null,

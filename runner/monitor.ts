@@ -5,6 +5,7 @@ import { findExpectedExit, listExpectedExits } from './findings/expected-exits.t
 import { isRoutine, judge } from './findings/judge.ts';
 import type { Circumstances, Declarations } from './findings/observation.ts';
 import {
+  type Crash,
   type JudgedCrash,
   findLoggedCrashes,
   findNodesThatWentDown,
@@ -180,7 +181,7 @@ function listExits(incarnations: readonly IncarnationSpan[], context: ExitContex
       const isDown = isFinal && seen.manner !== 'defect';
       return {
         ...crash,
-        ...(crash.detected && { detected: addSources(crash.detected, context.system) }),
+        ...describeDetected(crash, context),
         seen,
         judgment,
         ...(isDown && { failedAfterHealing: true }),
@@ -188,6 +189,16 @@ function listExits(incarnations: readonly IncarnationSpan[], context: ExitContex
     });
   });
   return exits.sort((one, other) => one.seen.latestNs - other.seen.latestNs);
+}
+
+function describeDetected(
+  { detected, isChild }: Crash,
+  { system }: ExitContext,
+): Pick<Crash, 'detected' | 'hasLostData'> {
+  if (detected === undefined) return {};
+  const { isInMemory, mustSurvive = [] } = system.traits ?? {};
+  const hasLostData = isInMemory === true && !mustSurvive.includes('kill') && isChild !== true;
+  return { detected: addSources(detected, system), ...(hasLostData && { hasLostData }) };
 }
 
 interface NodeObservations extends LogRecords {

@@ -59,7 +59,9 @@ describe.skipIf(!isLinux() || isArm64 || !isInstalled('go'))('a campaign of a Go
   it('passes with a known race after an edit, and fails with another one beside it', async () => {
     const titles = ['data race in main.serve `requests++`'];
     expect(await runCampaign('requests')).toMatchObject({ exitCode: 1, invalid: 2, titles });
-    expect((await dtest('requests', ['remember', 'store/latest'])).exitCode).toBe(0);
+    expect((await dtest('requests', ['remember', 'store/latest', '--budget', '12'])).exitCode).toBe(
+      0,
+    );
 
     writeFileSync(main, readFileSync(main, 'utf8').replace('\tmutex.Lock()', '\n\n$&'));
     expect(await runCampaign('requests')).toMatchObject({ exitCode: 0 });

@@ -66,7 +66,12 @@ export async function buildInBackground(
   for (let step = build.next(); step.done !== true;) {
     step = await compile(...step.value, onPackage, cancelSignal).then(
       () => build.next(),
-      (error: unknown) => build.throw(error),
+      (error: unknown) => {
+        if (cancelSignal?.aborted !== true) return build.throw(error);
+        // The build must not take a cancellation for a failure, and try something else.
+        build.return(undefined);
+        throw error;
+      },
     );
   }
 }

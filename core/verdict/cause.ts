@@ -100,6 +100,7 @@ export type CauseViolation = {
   /** See `RunFinding`. */
   readonly isUnnamed?: true;
   readonly unreadSignal?: string;
+  readonly hasLostData?: true;
   /** One sentence without a full stop, with nodes, values and times. */
   readonly summary: string;
   /** When it became visible, on the run's clock. Null if it is a property of the whole run. */

@@ -50,6 +50,8 @@ export interface FindingDescription {
   readonly log?: readonly string[];
   /** The stack of the thread that crashed, innermost call first. Only simulated native programs have one. */
   readonly stack?: readonly StackFrame[];
+  /** Set if a detector has ended a process whose data is only in memory. Later wrong results follow from that. */
+  readonly hasLostData?: true;
   /** Present if a race detector or a sanitizer has reported it. */
   readonly report?: DetectorReport;
   /** Present for a deadlock, if the simulator knows which thread holds the lock. */

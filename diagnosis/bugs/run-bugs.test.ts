@@ -35,6 +35,13 @@ it('wrong results after the first are its consequences, but a crash is not', () 
   ]);
 });
 
+it('a crash that loses the data in memory explains later wrong results, but no earlier one', () => {
+  const losing: Cause = { ...crash, violation: { ...crash.violation, hasLostData: true } };
+  const list = (...causes: Cause[]) => listBugs(judge(causes, {})).map(({ identity }) => identity);
+  expect(list(losing, diverged)).toEqual([{ failure: 'in apply' }]);
+  expect(list(diverged, losing)).toEqual([{ failure: 'wrong result' }, { failure: 'in apply' }]);
+});
+
 it('a log line counts for a wrong result only if it came first, or has no time', () => {
   const logLines = [{ text: 'early', atNs: 5 }, { text: 'late', atNs: 9e6 }, { text: 'real' }];
   expect(listBugs(judge([diverged, crash], { exposure: { sinceNs: {}, logLines } }))).toMatchObject(

@@ -63,7 +63,9 @@ export function listBugs(results: Judged): readonly RunBug[] {
 }
 
 function listExplainedBugs(causes: readonly Cause[], results: Judged): RunBug[] {
-  const first = causes.find(({ violation }) => isWrongResult(violation));
+  const first = causes.find(
+    ({ violation }) => isWrongResult(violation) || violation.hasLostData === true,
+  );
   // A rule of the user has no time, or names its own mistake, so it is never taken for a consequence.
   const consequences = causes.filter(
     ({ violation }) =>

@@ -51,6 +51,8 @@ export interface Crash {
   readonly stack?: readonly StackFrame[];
   /** The report with which a detector has ended it. */
   readonly detected?: DetectorReport;
+  /** See `RunFinding`. */
+  readonly hasLostData?: true;
   /** The process did not start although all faults had been healed. */
   readonly failedAfterHealing?: true;
   /** dtest had asked the process to stop. */
@@ -379,6 +381,7 @@ function toFinding({ judgment, seen, ...crash }: JudgedCrash): RunFinding {
     ...(Number.isFinite(seen.latestNs) && { atNs: seen.latestNs }),
     log,
     ...(stack && { stack }),
+    ...(crash.hasLostData && { hasLostData: crash.hasLostData }),
     ...judgment,
   };
 }

@@ -61,7 +61,6 @@ export function* addDetector(source: GoPackage, wanted: RaceDetection): Build<Ra
     yield* testDetector(toolchain, options);
     return { ...wanted, program: yield* buildGoProgram(source, options) };
   } catch (error) {
-    if (error instanceof Error && error.name === 'AbortError') throw error;
     const detail = messageOf(error).replaceAll(/\s+/g, ' ').slice(0, maxDetailLength);
     return giveUp(wanted, `the build with the race detector failed: ${detail}`);
   }
