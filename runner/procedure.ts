@@ -87,6 +87,8 @@ export interface Trial {
   readonly did: string;
   readonly doing: string;
   readonly expected: string;
+  /** Replaces that of the procedure. */
+  readonly perform: Procedure['perform'];
   assess(execution: Execution): TrialResult;
 }
 

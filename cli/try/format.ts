@@ -22,6 +22,7 @@ import { workloads as bundledWorkloads } from '../../plan/registry/workloads.ts'
 const signs = { good: '✓', wrong: '✗', unclear: '?', skipped: '-' } as const;
 /** One fault of a program often fails two checks. Each further one may lengthen the output by this much. */
 const linesPerCheck = 8;
+const maxRefusals = 12;
 
 export interface TryOutput {
   /** Such as `npx dtest`. */
@@ -39,11 +40,14 @@ export interface TryOutput {
 export function formatTryResult(tried: TryResult, output: TryOutput): string {
   const findings = nameNodesInData(tried.findings, tried);
   const outcome = summarize(tried);
-  const open = findings.filter(({ result }) => result === 'wrong' || result === 'unclear');
+  const refusing = findings.filter(hasRefusals);
+  const open = findings.filter(
+    (check) => (check.result === 'wrong' || check.result === 'unclear') && !hasRefusals(check),
+  );
   const logs = findings.some(isUnexplained) ? formatLogs(tried) : [];
   const checks = output.verbose
     ? [keep([...findings.flatMap(formatCheck), ...logs])]
-    : [...open.map(createCheckBlock), createLogBlock(logs)];
+    : [...open.map(createCheckBlock), ...refusing.map(createRefusalsBlock), createLogBlock(logs)];
   const blocks = [
     spacing,
     ...checks,
@@ -53,7 +57,8 @@ export function formatTryResult(tried: TryResult, output: TryOutput): string {
     createUntriedRow(listUntried(tried, output), 3),
     createNextRow(chooseNextStep(tried, output)),
   ];
-  const extraLines = output.verbose ? Infinity : linesPerCheck * Math.max(0, open.length - 2);
+  const isLong = output.verbose || refusing.length > 0;
+  const extraLines = isLong ? Infinity : linesPerCheck * Math.max(0, open.length - 2);
   return `${formatHeadline(outcome, output.color)}\n${formatBrief({ outcome, blocks, extraLines })}`;
 }
 
@@ -90,6 +95,19 @@ function createCheckBlock(check: TryCheck): Block {
   return { ...keep(forms[0] ?? []), forms, weight: weights.evidence };
 }
 
+function hasRefusals(check: TryCheck): boolean {
+  return isTrial(check) && check.exchanges !== undefined;
+}
+
+/** Each exchange of a trial stands for another operation. */
+function createRefusalsBlock(check: TryCheck): Block {
+  const { forms } = createCheckBlock({
+    ...check,
+    exchanges: check.exchanges?.slice(0, maxRefusals) ?? [],
+  });
+  return keep(forms[0] ?? []);
+}
+
 /** The nodes of one system mostly log the same, so the first one is enough. */
 function createLogBlock(lines: readonly string[]): Block {
   const next = lines.findIndex((line, at) => at > 0 && !line.startsWith(' '));
@@ -108,10 +126,9 @@ function listNotes({ findings, worldFallback, valid }: TryResult): string[] {
   const hasProposal = listEdits(findings).length > 0 && !findings.some((each) => each.isApplied);
   const isStuck = valid === 'invalid' && !hasProposal && !findings.some(needsFix);
   return [
-    // A run tests only what the service accepts.
     ...findings
-      .filter((check) => check.result === 'good' && isTrial(check))
-      .map(({ came, next }) => (next === undefined ? came : `${came}; ${next}`)),
+      .filter((check) => check.result === 'good' && isTrial(check) && !hasRefusals(check))
+      .map(({ came }) => came),
     ...(hasProposal ? ['The checks after a proposed edit ran with that edit.'] : []),
     ...(isStuck ? ['dtest has no further edit to propose. A run may meet the same failures.'] : []),
     ...(worldFallback === undefined ? [] : [worldFallback]),

@@ -42,7 +42,7 @@ async function runTrial(
     const { set, timeout } = flags;
     const test = await resolveWithParts(parts, { set, timeout, nodes, nemesis: 'none', seed: 1 });
     const plan = (await prepareTest(test, world.name, { signal })).createPlan();
-    return trial.assess(await executeUnsaved(plan, parts, signal));
+    return trial.assess(await executeUnsaved(plan, parts, signal, trial.perform));
   } catch (error) {
     signal?.throwIfAborted();
     return { came: messageOf(error), result: 'wrong' };

@@ -8,17 +8,22 @@ export interface ScriptedRequest extends ApiRequest {
   readonly id: number;
 }
 
-/** Stands for a part of the answer to an earlier write: its ID, and the path within its answer. */
+/** Stands for a part of the answer to an earlier write or lookup: its ID, and the path within its answer. */
 export type Reference = Readonly<
   Record<'$from', readonly [id: number, ...path: (string | number)[]]>
 >;
 
 export type ScriptedFault = FaultAim & FaultTrigger;
 
-export type Step = WriteStep | PauseStep | SurveyStep | CompareStep | CrashStep;
+export type Step = WriteStep | LookupStep | PauseStep | SurveyStep | CompareStep | CrashStep;
 
 export interface WriteStep extends ScriptedRequest {
   readonly kind: 'write';
+}
+
+/** A read whose answer has identifiers for later requests. It is not compared. */
+export interface LookupStep extends ScriptedRequest {
+  readonly kind: 'lookup';
 }
 
 export interface PauseStep {

@@ -1,5 +1,5 @@
 // Examines the reads whose answers differed across a fault or on a replica. Such a difference is a
-// violation if it recurs on new processes, needs a write, lasts, and is absent if a pause replaces the fault.
+// violation if it recurs on new processes, needs a write, and is absent if a pause replaces the fault.
 import { isWithin } from '../observations/answers.ts';
 import { type CompareStep, type Step, listWrites } from '../../core/api/script.ts';
 import type { Difference, ObservedDifference, Transcript } from '../observations/transcript.ts';
@@ -19,15 +19,14 @@ export interface ReadExamination {
   readonly findings: readonly Finding[];
   /** The differences that neither recurred nor were explained. */
   readonly unexplained: readonly ObservedDifference[];
-  /** The differences that went away by themselves, but later than the run had waited. */
-  readonly transient: readonly ObservedDifference[];
 }
 
 /** Each costs a search of dozens of runs. */
 const maxFindings = 2;
 const maxSearches = 5;
-/** While shrinking, a difference need not last as long. The result is confirmed with the whole time. */
+/** While shrinking, a difference need not last as long. */
 const shrinkSettleMs = 500;
+const realCheckSettleMs = 2000;
 
 /** Steps that end in the comparison of some reads. */
 interface Case {
@@ -42,7 +41,6 @@ export async function examineReads(
 ): Promise<ReadExamination> {
   const findings: Finding[] = [];
   const unexplained: ObservedDifference[] = [];
-  const transient: ObservedDifference[] = [];
   /** The differences that need no further search, wherever they appear. */
   const settled: ObservedDifference[] = [];
   const isOpen = (one: ObservedDifference): boolean =>
@@ -50,12 +48,10 @@ export async function examineReads(
   let searches = 0;
   for (const [id, seen] of Map.groupBy(transcript.differences, ({ stepId }) => stepId)) {
     const last = transcript.steps.find((step) => step.id === id) as CompareStep;
-    const durationMs = transcript.durationsMs.get(id) ?? 0;
     let open: readonly ObservedDifference[] = seen.filter(isOpen);
     for (let isFirst = true; open.length > 0 && findings.length < maxFindings; isFirst = false) {
       const cases = listCases(transcript, withReads(last, open), findings);
-      if (isFirst)
-        open = await removeExplained(open, { ...(cases[0] as Case), durationMs }, controls);
+      if (isFirst) open = await removeExplained(open, cases[0] as Case, controls);
       if (searches >= maxSearches) break;
       const recurred =
         (await findRecurrence(open, cases, controls)) ??
@@ -65,7 +61,6 @@ export async function examineReads(
       const [found, wanted] = recurred;
       const result = await confirm(found, wanted, controls);
       if (result === 'unexplained') unexplained.push(wanted);
-      else if (result === 'transient') transient.push(wanted);
       else if (typeof result === 'object') findings.push(result);
       // Time may explain a difference in one round, and a bug may cause the same one in the next.
       if (result !== 'timed') settled.push(wanted);
@@ -73,7 +68,7 @@ export async function examineReads(
     }
     unexplained.push(...open);
   }
-  return { findings, unexplained, transient };
+  return { findings, unexplained };
 }
 
 function isAlike(one: ObservedDifference, other: ObservedDifference): boolean {
@@ -180,7 +175,7 @@ async function findRecurrence(
 /** Pauses in place of the fault, for as long and then longer, and leaves out what changes then too. */
 async function removeExplained(
   open: readonly ObservedDifference[],
-  { prefix, last, seedOffset, durationMs }: Case & { readonly durationMs: number },
+  { prefix, last, seedOffset }: Case,
   controls: Controls,
 ): Promise<readonly ObservedDifference[]> {
   const hasNumber = open.some((each) => !Number.isNaN(measureChange(each)));
@@ -188,6 +183,7 @@ async function removeExplained(
   const longerMs = controls.isSimulated ? virtualMs : [2000];
   // Replicas are read at the same time, so only a random answer or a fast count can explain them.
   const isOfFault = open.some(({ across }) => across === 'fault');
+  const durationMs = Math.max(0, ...open.map(({ elapsedMs }) => elapsedMs));
   const pausesMs = isOfFault ? [durationMs, ...longerMs] : [shrinkSettleMs];
   const paused = { ...withReads(last, open), fault: undefined, pausesMs };
   const { differences = [] } = (await controls.run([...prefix, paused], { seedOffset })) ?? {};
@@ -212,8 +208,8 @@ function measureChange({ field, before, after }: Difference): number {
   return field.startsWith('(') ? NaN : toNumber(after) - toNumber(before);
 }
 
-/** A pause has the effect of a `timed` difference too, and a `transient` one goes away by itself. */
-type Refutation = 'timed' | 'transient' | 'unexplained';
+/** A pause has the effect of a `timed` difference too. */
+type Refutation = 'timed' | 'unexplained';
 
 /**
  * Shrinks a case that has recurred, and checks the result, with the mildest fault first. Shrinking may turn it
@@ -247,23 +243,14 @@ async function checkCase(
   wanted: ObservedDifference,
   controls: Controls,
 ): Promise<Finding | Refutation> {
-  const steps = [...each.prefix, each.last];
-  const transcript = await controls.run(steps, each);
+  // The run itself has shown that it lasts, which would take long to repeat in real time.
+  const settleMs = controls.isSimulated ? undefined : realCheckSettleMs;
+  const transcript = await controls.run([...each.prefix, each.last], { ...each, settleMs });
   const seen = transcript?.differences.find((other) => isSame(wanted, other));
   if (transcript === undefined || seen === undefined) return 'unexplained';
-  const durationMs = transcript.durationsMs.get(each.last.id) ?? 0;
   controls.problem = undefined;
-  const left = await removeExplained([seen], { ...each, durationMs }, controls);
-  if (left.length === 0) return 'timed';
-  if (controls.hasProblem()) return 'unexplained';
-  const later = await controls.run(steps, { ...each, settleMs: controls.lastingMs });
-  if (later === undefined) return 'unexplained';
-  // The object may have expired meanwhile, which does not restore its value.
-  const lasts = later.differences.some(
-    ({ read, field }) =>
-      read.id === seen.read.id && (isWithin(seen.field, field) || isWithin(field, seen.field)),
-  );
-  return lasts ? describe(transcript, seen) : 'transient';
+  if ((await removeExplained([seen], each, controls)).length === 0) return 'timed';
+  return controls.hasProblem() ? 'unexplained' : describe(transcript, seen);
 }
 
 async function shrinkCase(

@@ -12,13 +12,8 @@ export interface ControlOptions extends Pick<ApiScript, 'settleMs'> {
   readonly seedOffset?: number;
 }
 
-/** How long a service gets to restore a value in the background, unless `--settle` says otherwise. */
-const catchUpMs = { virtual: 180_000, real: 30_000 };
-
 export class Controls {
   readonly isSimulated: boolean;
-  /** How long a difference must last to be reported. */
-  readonly lastingMs: number;
   /** What the run and the user have excluded from every comparison. */
   readonly masks: Masks;
   /** Why the latest control that could not finish did not. */
@@ -28,8 +23,6 @@ export class Controls {
 
   constructor(context: JudgeContext, { survey, probes }: Transcript) {
     this.isSimulated = worldTraits[context.plan.world].isDeterministic;
-    this.lastingMs =
-      context.plan.checkerOptions?.settleMs ?? catchUpMs[this.isSimulated ? 'virtual' : 'real'];
     this.masks = {
       processes: [survey.restart, survey.replica],
       ignored: context.system.driver.api?.ignored ?? [],
@@ -61,8 +54,9 @@ export class Controls {
     const { plan: original, repeat, signal } = this.#context;
     const seeded = { ...original, seed: original.seed + seedOffset };
     // A survey finds its own probes, so that the run begins exactly as the first one did.
-    const script =
-      steps[0]?.kind === 'survey' && steps[0].reads.length > 0 ? { steps } : this.toScript(steps);
+    const script = steps.some((step) => step.kind === 'survey' && step.reads.length > 0)
+      ? { steps }
+      : this.toScript(steps);
     const plan = withScript(seeded, { ...script, settleMs });
     try {
       signal?.throwIfAborted();

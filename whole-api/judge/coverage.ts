@@ -126,7 +126,7 @@ export function listComparisonEntries(
 export function hasReachedEnd({ steps, exchanges, compared }: Transcript): boolean {
   const last = steps.at(-1);
   if (last?.kind === 'write') return exchanges.has(last.id);
-  if (last === undefined || last.kind === 'pause') return false;
+  if (last === undefined || !('reads' in last)) return false;
   const isForTwin = last.kind === 'compare' && last.pausesMs !== undefined;
   return last.reads.some(({ id }) => (isForTwin ? exchanges : compared).has(id));
 }

@@ -21,7 +21,6 @@ import { examineTwin, hasLaterRequest } from './twin.ts';
 import type { JudgeContext, Judgment } from '../../runner/procedure.ts';
 import {
   type ApiExecution,
-  type ObservedDifference,
   type Scope,
   type Transcript,
   hasTranscript,
@@ -76,7 +75,7 @@ async function examine(
   const isGenerated = scope !== undefined;
   const [first] = transcript.differences;
   if (first !== undefined) controls.suspect(describeDifference(first.read.operation, first.field));
-  const { findings, unexplained, transient } = await examineReads(transcript, controls);
+  const { findings, unexplained } = await examineReads(transcript, controls);
   if (findings.length > 0) return { verdict: createViolation(findings, controls), record: [] };
   if (outage !== undefined)
     return { verdict: { checker, valid: 'unknown', summary: outage }, record: [] };
@@ -87,7 +86,7 @@ async function examine(
     return { verdict: createViolation([ofCrash], controls), record: [] };
   // A crash may or may not have applied its request, so no twin can be built for that run.
   const hasTwin = hasLaterRequest(transcript) && crash === undefined && problem === undefined;
-  const ofTwin = hasTwin ? await examineTwin(transcript, controls, transient) : undefined;
+  const ofTwin = hasTwin ? await examineTwin(transcript, controls) : undefined;
   if (ofTwin?.kind === 'finding')
     return { verdict: createViolation([ofTwin.finding], controls), record: [] };
 
@@ -108,10 +107,10 @@ async function examine(
     const summary = `${subject} could not be compared${why}`;
     return { verdict: { checker, valid: 'unknown', summary }, record };
   }
-  return { verdict: mentionTransient(summarizePass(transcript, scope), transient), record };
+  return { verdict: mentionTransient(summarizePass(transcript, scope), transcript), record };
 }
 
-function mentionTransient(verdict: Verdict, [seen]: readonly ObservedDifference[]): Verdict {
+function mentionTransient(verdict: Verdict, { transient: [seen] }: Transcript): Verdict {
   if (seen === undefined || verdict.valid !== 'valid') return verdict;
   const note = `${describeDifference(seen.read.operation, seen.field)}, but returned by itself`;
   return { ...verdict, summary: `${verdict.summary}; ${note}` };

@@ -41,6 +41,8 @@ export interface Finding {
 const minShownPauseMs = 2000;
 const maxLineLength = 200;
 const maxAnswerLength = 350;
+/** The characters that are shown before the first difference between two texts. */
+const shownContext = 25;
 /** A shorter identifier is readable as it is. */
 const minNamedLength = 9;
 
@@ -75,7 +77,9 @@ export class Narrator {
 
   /** Returns a clause such as `archived was true, and became false`, for the template `was %, and became %`. */
   formatDifference({ field, before, after }: Difference, template: string): string {
-    const values = [before, after].map((value) => this.#formatValue(value, before, after));
+    const values = skipCommonStart([before, after]).map((value) =>
+      this.#formatValue(value, before, after),
+    );
     const subject = { [statusField]: 'the status', '': 'the body' }[field] ?? field;
     return `${shorten(subject, 80)} ${template.replaceAll('%', () => values.shift() ?? '')}`;
   }
@@ -111,7 +115,7 @@ export class Narrator {
   #listEvents(): (ShownWrite | string)[] {
     const { steps, faults, exchanges } = this.#transcript;
     return steps.flatMap((step): ShownWrite | string | (ShownWrite | string)[] => {
-      if (step.kind === 'write') {
+      if (step.kind === 'write' || step.kind === 'lookup') {
         const created = [...this.#names.values()].filter(({ id }) => id === step.id);
         const names = created.map(({ name }) => name).join(', ');
         const isRefused = !isAccepted(exchanges.get(step.id)?.answers[0]);
@@ -140,6 +144,20 @@ export class Narrator {
       named = named.replaceAll(value, name).replaceAll(encodeURIComponent(value), name);
     return shorten(maskExternalText(named), maxLength);
   }
+}
+
+/** Two long texts may differ beyond what is shown of them. */
+function skipCommonStart(
+  both: readonly [Json | undefined, Json | undefined],
+): readonly (Json | undefined)[] {
+  const [one, other] = both;
+  if (typeof one !== 'string' || typeof other !== 'string') return both;
+  // A secret is recognized only as a whole.
+  const [first, second] = [maskExternalText(one), maskExternalText(other)];
+  let common = 0;
+  while (common < first.length && first[common] === second[common]) common++;
+  if (common <= 2 * shownContext) return both;
+  return [first, second].map((text) => `…${text.slice(common - shownContext).toWellFormed()}`);
 }
 
 /** Names the last fault of some steps. */

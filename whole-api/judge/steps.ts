@@ -24,7 +24,7 @@ export function listStepsBefore({ steps }: Transcript, id: number): readonly Ste
 export function keepEssential(steps: readonly Step[], transcript: Transcript): Step[] {
   return steps.flatMap((step): Step | [] => {
     if (step.kind === 'survey') return [];
-    if (step.kind === 'write')
+    if (step.kind === 'write' || step.kind === 'lookup')
       return isAccepted(transcript.exchanges.get(step.id)?.answers[0]) ? step : [];
     if (step.kind === 'pause') return step;
     return step.fault === undefined ? toPause(step, transcript) : { ...step, reads: [] };
@@ -106,7 +106,8 @@ function keepWithSources(
   for (const step of steps.toReversed()) {
     if (!keeps(step) && !sources.has(step.id)) continue;
     kept.push(step);
-    for (const id of listWrites([step]).flatMap(listSources)) sources.add(id);
+    const requests = step.kind === 'lookup' ? [step] : listWrites([step]);
+    for (const id of requests.flatMap(listSources)) sources.add(id);
   }
   return kept.reverse();
 }
@@ -114,7 +115,7 @@ function keepWithSources(
 /** Removes the writes that refer to a missing one. */
 export function removeOrphans(steps: readonly Step[]): Step[] {
   const kept: Step[] = [];
-  for (const step of steps) if (step.kind !== 'write' || hasSources(step, kept)) kept.push(step);
+  for (const step of steps) if (!('args' in step) || hasSources(step, kept)) kept.push(step);
   return kept;
 }
 

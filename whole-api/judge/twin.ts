@@ -7,7 +7,7 @@ import { type Masks, learnNoise, listDifferences } from '../observations/answers
 import { parseTime } from '../../checkers/noise.ts';
 import { type ApiAnswer, isUnavailable } from '../../core/api/description.ts';
 import { type ScriptedRequest, type Step, listWrites } from '../../core/api/script.ts';
-import type { Difference, ObservedDifference, Transcript } from '../observations/transcript.ts';
+import type { Difference, Transcript } from '../observations/transcript.ts';
 import type { Controls } from './controls.ts';
 import {
   type Finding,
@@ -55,15 +55,12 @@ function listRequests(step: Step): readonly ScriptedRequest[] {
   return step.kind === 'compare' ? step.reads : listWrites([step]);
 }
 
-/** `transient` has the differences that went away by themselves, after the run had gone on. */
 export async function examineTwin(
   transcript: Transcript,
   controls: Controls,
-  transient: readonly ObservedDifference[],
 ): Promise<TwinExamination> {
   const twins: Transcript[] = [];
   let { masks } = controls;
-  for (const { read, field } of transient) masks = leaveOut({ request: read, field }, masks);
   /** Adds twins for as long as a divergence survives them. */
   const screen = async (count: number): Promise<Divergence | 'same' | 'incomparable'> => {
     for (;;) {
@@ -88,10 +85,7 @@ export async function examineTwin(
     const unexplained = { kind: 'unexplained', operation: request.operation, field } as const;
     if (searches === maxSearches) return unexplained;
     controls.suspect(describeDifference(request.operation, field));
-    const result = await confirm(
-      { transcript, twins, wanted, masks, isSlow: transient.length > 0 },
-      controls,
-    );
+    const result = await confirm({ transcript, twins, wanted, masks }, controls);
     if (typeof result === 'object') return { kind: 'finding', finding: result };
     if (result === 'process') masks = leaveOut(wanted, masks);
     else if (isSame(await screen(pauseFactors.length), wanted)) return unexplained;
@@ -102,10 +96,7 @@ function isSame(found: Divergence | string, { request, field }: Divergence): fou
   return typeof found === 'object' && found.request.id === request.id && found.field === field;
 }
 
-function leaveOut(
-  { request: { operation }, field }: Pick<Divergence, 'request' | 'field'>,
-  masks: Masks,
-): Masks {
+function leaveOut({ request: { operation }, field }: Divergence, masks: Masks): Masks {
   const { processes = [], ignored = [] } = masks;
   return isWhole(field)
     ? { ...masks, processes: [...processes, { operations: [operation], fields: [] }] }
@@ -196,13 +187,11 @@ interface Suspicion {
   readonly twins: readonly Transcript[];
   readonly wanted: Divergence;
   readonly masks: Masks;
-  /** Whether the service is known to catch up long after a fault. */
-  readonly isSlow: boolean;
 }
 
-/** Resolves with `process` if the divergence needs no write before the fault or does not last, and with `absent` if it does not recur. */
+/** Resolves with `process` if the divergence needs no write before the fault, and with `absent` if it does not recur. */
 async function confirm(
-  { transcript, twins, wanted, masks, isSlow }: Suspicion,
+  { transcript, twins, wanted, masks }: Suspicion,
   controls: Controls,
 ): Promise<Finding | 'process' | 'absent'> {
   const { request, step } = wanted;
@@ -244,12 +233,7 @@ async function confirm(
   const lastFault = prefix.findLastIndex(({ kind }) => kind === 'compare');
   if (listWrites(prefix.slice(0, lastFault)).length === 0) return 'process';
   const shown = await compare(prefix, faultyRuns, pauseFactors.length);
-  if (shown === undefined) return 'absent';
-  const wait: Step = { kind: 'pause', id: 0, durationMs: controls.lastingMs };
-  controls.problem = undefined;
-  if (isSlow && (await compare(prefix.toSpliced(lastFault + 1, 0, wait), 1, 1)) === undefined)
-    return controls.hasProblem() ? 'absent' : 'process';
-  return describe(shown.first, shown.found);
+  return shown === undefined ? 'absent' : describe(shown.first, shown.found);
 }
 
 function describe(transcript: Transcript, found: Divergence): Finding {

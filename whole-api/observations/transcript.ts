@@ -30,6 +30,8 @@ export interface ObservedDifference extends Difference {
   /** What lay between the two answers. `pause` has the position of that pause. */
   readonly across: 'fault' | 'replica' | { readonly pause: number };
   readonly answers: readonly [before: ApiAnswer, after: ApiAnswer];
+  /** The time between them. */
+  readonly elapsedMs: number;
   /** The nodes that gave them. */
   readonly nodes: readonly [before: string, after: string];
 }
@@ -52,6 +54,8 @@ export interface Transcript {
   /** By the ID of a step, the summary of its fault, if that was injected. */
   readonly faults: ReadonlyMap<number, string>;
   readonly differences: readonly ObservedDifference[];
+  /** The differences that outlasted the time to settle, but then went away by themselves. */
+  readonly transient: readonly ObservedDifference[];
   readonly survey: Survey;
   readonly probes: readonly ScriptedRequest[];
   /** The reads whose whole answer has changed between two requests. */

@@ -8,7 +8,11 @@ import { Sequence } from './sequence.ts';
 import { ClusterFailure } from './step-faults.ts';
 import type { ApiExecution, Scope } from '../observations/transcript.ts';
 
-export async function perform(run: Recording): Promise<ApiExecution> {
+/** A `trial` sends the writes of all groups, and compares nothing. */
+export async function perform(
+  run: Recording,
+  purpose: 'test' | 'trial' = 'test',
+): Promise<ApiExecution> {
   const { test, cluster, recorder, observer, meter, earlyStop } = run;
   const { api: driver } = test.system.driver;
   if (driver === undefined) throw new Error(`expected ${test.system.name} to have an \`api\``);
@@ -26,9 +30,14 @@ export async function perform(run: Recording): Promise<ApiExecution> {
   try {
     if (script === undefined) {
       const description = await sequence.describe();
-      const rounds = new Rounds(run, sequence, description.operations);
+      const rounds = new Rounds(
+        run,
+        sequence,
+        description.operations,
+        purpose === 'trial' ? 'all' : test.plan.seed,
+      );
       scope = { ...description, focus: rounds.listFocus() };
-      await rounds.perform();
+      await (purpose === 'trial' ? rounds.tryEachWrite() : rounds.perform());
     }
     if (script !== undefined && driver.descriptionRequest !== undefined) await sequence.describe();
     if (script !== undefined) await sequence.waitUntilServing();

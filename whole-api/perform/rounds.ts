@@ -2,7 +2,7 @@
 // changed, the fault, and the same reads again.
 import type { ApiOperation, ApiRequest } from '../../core/api/description.ts';
 import type { ScriptedFault, ScriptedRequest } from '../../core/api/script.ts';
-import { isCrash, roundMs } from '../observations/transcript.ts';
+import { isCrash } from '../observations/transcript.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Rng, rngOf } from '../../core/math/rng.ts';
 import { RequestSource, type Send } from '../requests/requests.ts';
@@ -20,8 +20,14 @@ const longPauseShares = { alone: 0.5, cluster: 0.02 };
 /** A crash that waits for a long request falls back to any request after this many writes. */
 const maxArmedWrites = 100;
 const roundsBeforeCrash = 3;
-/** A missed write may need the object of another one, which comes after it. */
-const turnsForMissed = 3;
+/**
+ * How often each missed write is tried, because it may need the object of a later one, and the share of
+ * the writes that may stay missed.
+ */
+const efforts = {
+  test: { turns: 3, missedShare: 0.5 },
+  trial: { turns: 8, missedShare: 0 },
+};
 /** The share of crashes that wait for a long request. */
 const longShare = 0.9;
 /** The faults that restart a process without needing anything else. */
@@ -41,7 +47,12 @@ export class Rounds {
   #nextId = 1;
   #writes = 0;
 
-  constructor(run: RunContext, sequence: Sequence, operations: readonly ApiOperation[]) {
+  constructor(
+    run: RunContext,
+    sequence: Sequence,
+    operations: readonly ApiOperation[],
+    turn: number | 'all',
+  ) {
     this.#run = run;
     this.#sequence = sequence;
     this.#rng = rngOf(run.test.plan.seed, 'api');
@@ -49,7 +60,12 @@ export class Rounds {
     const isEven = run.test.plan.faults.some(isCrash);
     this.#source = new RequestSource(operations, this.#rng.split('requests'), {
       isEven,
-      turn: run.test.plan.seed,
+      turn,
+      lookUp: async (request) => {
+        const id = this.#nextId++;
+        await sequence.perform({ kind: 'lookup', id, ...request });
+        return { id, answer: this.#getAnswer(id) };
+      },
     });
   }
 
@@ -63,10 +79,11 @@ export class Rounds {
     // Only the writer is compared across a restart.
     const aim = restart?.variant === 'one' && { nodes: [this.#sequence.getWriter().id] };
     const fault = restart && { ...restart, ...aim };
+    const reads = await this.#source.listFirstReads();
     await this.#sequence.perform({
       kind: 'survey',
       id: this.#nextId++,
-      reads: this.#number(this.#source.listFirstReads()),
+      reads: this.#number(reads),
       fault,
     });
     const rounds = faults.length > 0 ? faults : [undefined];
@@ -75,6 +92,12 @@ export class Rounds {
       if (each !== undefined && isCrash(each)) await this.#crash(each);
       else await this.#compare(each, at === rounds.length - 1);
     }
+  }
+
+  /** Sends only writes, until each operation was accepted or seems hopeless. */
+  async tryEachWrite(): Promise<void> {
+    await this.#source.listFirstReads();
+    await this.#writeMissed(this.#write, efforts.trial);
   }
 
   async #compare(fault: ScriptedFault | undefined, isLast: boolean): Promise<void> {
@@ -164,24 +187,23 @@ export class Rounds {
   }
 
   async #writeSome(send: Send, isDone = () => false): Promise<void> {
-    const { recorder } = this.#run;
-    // A slow service would otherwise take many times `--time`, and as long again for each control run.
-    const endNs = recorder.nowNs() + roundMs * 1e6;
     const scale = Math.max(1, this.#source.countFocused() / 8);
     let left = Math.ceil(this.#rng.pick(roundLengths) * scale);
     for (let tries = 20 + 4 * left; left > 0 && tries > 0; tries--) {
       if (!this.#mayWrite() || isDone()) return;
       if (await this.#source.write(send)) left--;
-      if (recorder.nowNs() > endNs) return;
     }
   }
 
-  /** A run that misses most of its writes is no pass, so that must not happen only because it never drew them. */
-  async #writeMissed(send: Send): Promise<void> {
-    for (let turn = 0; turn < turnsForMissed; turn++) {
-      for (const operation of this.#source.listMissed()) {
-        const hasEnough = 2 * this.#source.listMissed().length <= this.listFocus().length;
-        if (hasEnough || !this.#mayWrite()) return;
+  /** An operation must not count as refused only because the run never drew it. */
+  async #writeMissed(send: Send, { turns, missedShare } = efforts.test): Promise<void> {
+    const isDone = (): boolean =>
+      this.#source.listMissed().length <= missedShare * this.listFocus().length ||
+      !this.#mayWrite();
+    for (let turn = 0; turn < turns; turn++) {
+      // A deletion may have removed the objects that the missed writes need.
+      for (const operation of [...this.#source.listCreators(), ...this.#source.listMissed()]) {
+        if (isDone()) return;
         await this.#source.write(send, operation);
       }
     }

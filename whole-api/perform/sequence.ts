@@ -1,12 +1,6 @@
 // Performs the steps of the workload `api`, whether they are being generated or repeated.
-import { type Masks, isMasked, learnNoise, listDifferences } from '../observations/answers.ts';
-import {
-  type ApiAnswer,
-  type ApiDescription,
-  type ApiDriver,
-  isAccepted,
-  isUnavailable,
-} from '../../core/api/description.ts';
+import { isWithin } from '../observations/answers.ts';
+import { type ApiDescription, type ApiDriver } from '../../core/api/description.ts';
 import type {
   CompareStep,
   CrashStep,
@@ -17,7 +11,7 @@ import type {
   Survey,
   SurveyStep,
 } from '../../core/api/script.ts';
-import type { Difference, ObservedDifference, Transcript } from '../observations/transcript.ts';
+import type { ObservedDifference, Transcript } from '../observations/transcript.ts';
 import { statusField } from '../observations/transcript.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import { getRestartTimeoutMs, worldTraits } from '../../core/cluster/world-traits.ts';
@@ -25,50 +19,32 @@ import { listClientNodes } from '../../core/system/roles.ts';
 import type { RunContext } from '../../runner/run-context.ts';
 import { Requester } from './requester.ts';
 import { ClusterFailure, crashWithin, injectFault, waitForNodes } from './step-faults.ts';
+import {
+  type ConvergeOptions,
+  type ReadDifference,
+  Reader,
+  defaultSettleMs,
+  repeatAfterMs,
+} from './reader.ts';
 
-/** How long a difference must last, unless `--settle` says otherwise. Redis syncs a replica after 5 s. */
-const defaultSettleMs = 10_000;
-/** The time between two reads that show what changes by itself. */
-const repeatAfterMs = 50;
+/** A background job may need much longer to restore a value. Without `--settle`, it gets this long. */
+const catchUpMs = { virtual: 180_000, real: 30_000 };
 const maxProbes = 4;
-/** After a pause, each read is repeated this often, so that a random answer shows. */
-const readsAfterPause = 4;
 /** A state counts as torn only after this many reads, because a random answer differs from any other run. */
 const readsToConfirm = 12;
 const noState: ProcessState = { operations: [], fields: [] };
 
-/** A read with the answer that its later ones must equal. */
-interface Reading {
-  readonly read: ScriptedRequest;
-  readonly answer: ApiAnswer;
-}
-
-type ReadDifference = Difference & Pick<ObservedDifference, 'read' | 'answers'>;
-
-function compareAnswers(
-  read: ScriptedRequest,
-  answers: ReadDifference['answers'],
-  masks: Masks,
-): ReadDifference[] {
-  return listDifferences(read.operation, answers, masks).map((each) => ({
-    ...each,
-    read,
-    answers,
-  }));
-}
-
 export class Sequence implements Disposable {
   readonly requester: Requester;
   readonly #run: RunContext;
+  readonly #reader: Reader;
   readonly #driver: ApiDriver;
   readonly #nodes: readonly Node[];
   readonly #steps: Step[] = [];
   readonly #durationsMs = new Map<number, number>();
   readonly #faults = new Map<number, string>();
   readonly #differences: ObservedDifference[] = [];
-  readonly #compared = new Set<number>();
-  readonly #comparisons = new Map<'fault' | 'replica', number>();
-  readonly #unstable = new Set<string>();
+  readonly #transient: ObservedDifference[] = [];
   #survey: Survey;
   #probes: readonly ScriptedRequest[];
   #nextFaultId = 0;
@@ -78,6 +54,7 @@ export class Sequence implements Disposable {
     const { system, plan } = run.test;
     this.requester = new Requester(run, driver);
     this.#run = run;
+    this.#reader = new Reader(run, this.requester, () => this.getWriter());
     this.#driver = driver;
     this.#nodes = listClientNodes(system, run.cluster.nodes);
     this.#survey = plan.script?.survey ?? { restart: noState, replica: noState };
@@ -105,11 +82,12 @@ export class Sequence implements Disposable {
       durationsMs: this.#durationsMs,
       faults: this.#faults,
       differences: this.#differences,
+      transient: this.#transient,
       survey: this.#survey,
       probes: this.#probes,
-      unstable: this.#unstable,
-      compared: this.#compared,
-      comparisons: this.#comparisons,
+      unstable: this.#reader.unstable,
+      compared: this.#reader.compared,
+      comparisons: this.#reader.comparisons,
       problem,
       outage: this.#outage,
     };
@@ -132,7 +110,8 @@ export class Sequence implements Disposable {
     const startNs = recorder.nowNs();
     if (step.kind !== 'crash') this.#steps.push(step);
     if (step.kind === 'write') await this.#write(step);
-    else if (step.kind === 'pause') await this.#pause(step.durationMs);
+    else if (step.kind === 'lookup') await this.#lookUp(step);
+    else if (step.kind === 'pause') await this.#reader.pause(step.durationMs);
     else if (step.kind === 'survey') await this.#takeSurvey(step);
     else if (step.kind === 'compare') await this.#compare(step);
     else if (await this.crash(step)) await this.readAfterCrash(step);
@@ -155,7 +134,7 @@ export class Sequence implements Disposable {
     this.#faults.set(id, summary);
     this.requester.disconnect();
     // The runs that crash before and after the write must read at the same time, with or without a timeout.
-    await this.#pause(2 * test.plan.timeoutMs - (recorder.nowNs() - startNs) / 1e6);
+    await this.#reader.pause(2 * test.plan.timeoutMs - (recorder.nowNs() - startNs) / 1e6);
     await waitForNodes(this.#run);
     await this.waitUntilServing();
     return true;
@@ -164,9 +143,12 @@ export class Sequence implements Disposable {
   async readAfterCrash(step: CrashStep): Promise<void> {
     this.#steps.push(step);
     const { settleMs = 0 } = this.#run.test.plan.script ?? {};
-    await this.#pause(settleMs);
-    const { readings } = await this.#readRepeatedly(step.reads, settleMs > 0 ? readsToConfirm : 2);
-    for (const { read } of readings) this.#compared.add(read.id);
+    await this.#reader.pause(settleMs);
+    const { readings } = await this.#reader.readRepeatedly(
+      step.reads,
+      settleMs > 0 ? readsToConfirm : 2,
+    );
+    for (const { read } of readings) this.#reader.compared.add(read.id);
   }
 
   /** After a fix, a write may have fewer calls than the saved step expects. */
@@ -185,31 +167,12 @@ export class Sequence implements Disposable {
   async #findOutage(probes = this.#probes): Promise<string | undefined> {
     const { plan, system } = this.#run.test;
     const timeoutMs = getRestartTimeoutMs(plan.world, system.traits);
-    const failing = await this.#waitForAnswers(probes, timeoutMs);
+    const failing = await this.#reader.waitForAnswers(probes, timeoutMs);
     const [first] = failing.keys();
-    if (first === undefined || this.#isOver()) return undefined;
+    if (first === undefined || this.#reader.isOver()) return undefined;
     const outage = `${this.getWriter().id} did not serve ${first.operation} within ${timeoutMs / 1000} s`;
     if (failing.values().some((status) => status === 0)) throw new ClusterFailure(outage);
     return outage;
-  }
-
-  /** Resolves with the reads that have only failed on the server's side until the deadline, and their last statuses. */
-  async #waitForAnswers(
-    reads: readonly ScriptedRequest[],
-    timeoutMs: number,
-  ): Promise<ReadonlyMap<ScriptedRequest, number>> {
-    const { recorder } = this.#run;
-    const endNs = recorder.nowNs() + timeoutMs * 1e6;
-    const open = new Map(reads.map((read) => [read, 0]));
-    for (let delayMs = repeatAfterMs; ; delayMs = Math.min(2 * delayMs, 2000)) {
-      for (const read of open.keys()) {
-        const { status } = await this.#read(this.getWriter(), read);
-        if (status === 0 || status >= 500) open.set(read, status);
-        else open.delete(read);
-      }
-      if (open.size === 0 || this.#isOver() || recorder.nowNs() > endNs) return open;
-      await this.#pause(delayMs);
-    }
   }
 
   async #write(write: ScriptedRequest, mayCrash = false): Promise<void> {
@@ -218,29 +181,31 @@ export class Sequence implements Disposable {
     const answer = await this.requester.send(node, write, 'write');
     this.requester.keep(write, [answer]);
     if (answer.status !== 0 || mayCrash) return;
-    await this.#pause(repeatAfterMs);
+    await this.#reader.pause(repeatAfterMs);
     if (!(await node.isRunning()))
       throw new ClusterFailure(
         `${node.id} exited at ${this.requester.exchanges.get(write.id)?.text ?? ''}`,
       );
   }
 
-  async #pause(durationMs: number): Promise<void> {
-    const { test, observer, earlyStop } = this.#run;
-    if (durationMs <= 0) return;
-    observer.restFor(durationMs);
-    await test.clock.sleep(durationMs, earlyStop.signal);
+  async #lookUp(read: ScriptedRequest): Promise<void> {
+    if (this.requester.canSend(read))
+      this.requester.keep(read, [await this.#reader.read(this.getWriter(), read)]);
   }
 
   /** Whatever differs here describes a process, since there is no data. It need not settle, apart from a status. */
   async #takeSurvey({ id, reads, fault }: SurveyStep): Promise<void> {
-    const failing = await this.#waitForAnswers(reads, defaultSettleMs);
+    const failing = await this.#reader.waitForAnswers(reads, defaultSettleMs);
     const served = reads.filter((read) => !failing.has(read));
-    const { readings, masks } = await this.#readRepeatedly(served);
+    const { readings, masks } = await this.#reader.readRepeatedly(served);
     const stride = Math.ceil(served.length / maxProbes);
     if (reads.length > 0) this.#probes = served.filter((_, at) => at % stride === 0);
     const survey = async (node: Node): Promise<ReadDifference[]> =>
-      this.#converge(readings, { node, masks, waitsFor: ({ field }) => field === statusField });
+      this.#reader.converge(readings, {
+        node,
+        masks,
+        waitsFor: ({ field }) => field === statusField,
+      });
     const ofReplicas: ReadDifference[] = [];
     for (const node of this.listReplicas()) ofReplicas.push(...(await survey(node)));
     const writer = this.getWriter();
@@ -252,72 +217,88 @@ export class Sequence implements Disposable {
   }
 
   async #compare({ id, reads, fault, pausesMs }: CompareStep): Promise<void> {
-    const { readings, masks } = await this.#readRepeatedly(reads);
+    const { readings, masks } = await this.#reader.readRepeatedly(reads);
     const { restart, replica } = this.#survey;
     const first = this.getWriter();
-    const report = (
+    const startNs = this.#run.recorder.nowNs();
+    const observe = (
       found: readonly ReadDifference[],
       across: ObservedDifference['across'],
       [before, after]: readonly [Node, Node],
-    ): void => {
+    ): ObservedDifference[] => {
       const nodes = [before.id, after.id] as const;
-      this.#differences.push(...found.map((each) => ({ ...each, stepId: id, across, nodes })));
+      const elapsedMs = (this.#run.recorder.nowNs() - startNs) / 1e6;
+      return found.map((each) => ({ ...each, stepId: id, across, nodes, elapsedMs }));
     };
     for (const [pause, durationMs] of pausesMs?.entries() ?? []) {
-      await this.#pause(durationMs);
-      report(await this.#readUnmasked(readings), { pause }, [first, first]);
+      await this.#reader.pause(durationMs);
+      this.#differences.push(
+        ...observe(await this.#reader.readUnmasked(readings), { pause }, [first, first]),
+      );
     }
     if (pausesMs !== undefined) return;
     let kept = readings;
     if (fault !== undefined && (await this.#inject(id, fault, this.#nextFaultId++))) {
       const node = this.getWriter();
       const processes = node === first ? [restart] : [restart, replica];
-      const found = await this.#converge(readings, {
-        node,
-        masks: { ...masks, processes },
+      const options = { node, masks: { ...masks, processes } };
+      const waitsFor = (each: ReadDifference): boolean =>
+        worldTraits[this.#run.test.plan.world].hasVirtualTime || this.#isNew(each);
+      const seen = await this.#reader.converge(readings, {
+        ...options,
         countsAs: 'fault',
-        waitsFor: (each) => this.#isWorthWaiting(each),
+        waitsFor,
       });
-      report(found, 'fault', [first, node]);
+      const found = await this.#keepLasting(observe(seen, 'fault', [first, node]), options);
       // The replicas would show the same difference again.
       kept = readings.filter(({ read }) => !found.some((each) => each.read === read));
     }
     if (this.#outage !== undefined) return;
     const writer = this.getWriter();
     for (const node of this.listReplicas()) {
-      const own = { ...masks, processes: [restart, replica] };
-      report(
-        await this.#converge(kept, { node, writer, masks: own, countsAs: 'replica' }),
-        'replica',
-        [writer, node],
-      );
+      const options = { node, writer, masks: { ...masks, processes: [restart, replica] } };
+      const seen = await this.#reader.converge(kept, { ...options, countsAs: 'replica' });
+      await this.#keepLasting(observe(seen, 'replica', [writer, node]), options);
     }
   }
 
-  /** Real time is expensive, and a field that has outlasted one wait is examined anyway. */
-  #isWorthWaiting({ read, field }: ReadDifference): boolean {
-    return (
-      worldTraits[this.#run.test.plan.world].hasVirtualTime ||
-      !this.#differences.some(
-        (other) => other.read.operation === read.operation && other.field === field,
-      )
+  /** A field that has outlasted one wait is examined anyway, so no later step waits for it. */
+  #isNew({ read, field }: ReadDifference): boolean {
+    return !this.#differences.some(
+      (other) => other.read.operation === read.operation && other.field === field,
     );
   }
 
-  /** Lists everything that has changed, also if it is known as noise. */
-  async #readUnmasked(readings: readonly Reading[]): Promise<ReadDifference[]> {
-    const found: ReadDifference[] = [];
-    for (let turn = 0; turn < readsAfterPause; turn++) {
-      for (const { read, answer } of readings) {
-        const later = await this.#read(this.getWriter(), read);
-        found.push(...compareAnswers(read, [answer, later], {}));
-      }
-    }
-    return found;
+  /** Waits for the service to catch up, and records the differences that remain. Resolves with those. */
+  async #keepLasting(
+    seen: readonly ObservedDifference[],
+    options: ConvergeOptions,
+  ): Promise<ObservedDifference[]> {
+    const { world } = this.#run.test.plan;
+    const open =
+      this.#reader.getChosenSettleMs() === undefined
+        ? seen.filter((each) => this.#isNew(each))
+        : [];
+    const readings = new Map(open.map(({ read, answers: [answer] }) => [read, { read, answer }]));
+    const later = await this.#reader.converge([...readings.values()], {
+      ...options,
+      settleMs: catchUpMs[worldTraits[world].hasVirtualTime ? 'virtual' : 'real'] - defaultSettleMs,
+      waitsFor: (each) => open.some((other) => overlaps(each, other)),
+    });
+    const { gone = [], lasting = [] } = Object.groupBy(seen, (each) =>
+      open.includes(each) && !this.#reader.isOver() && !later.some((other) => overlaps(each, other))
+        ? 'gone'
+        : 'lasting',
+    );
+    this.#transient.push(...gone);
+    this.#differences.push(...lasting);
+    return lasting;
   }
 
   async #inject(stepId: number, fault: ScriptedFault, faultId: number): Promise<boolean> {
-    const summary = this.#isOver() ? undefined : await injectFault(this.#run, fault, faultId);
+    const summary = this.#reader.isOver()
+      ? undefined
+      : await injectFault(this.#run, fault, faultId);
     this.requester.disconnect();
     if (summary !== undefined) this.#faults.set(stepId, summary);
     // An error is an answer too, so the step still compares it with the earlier one.
@@ -325,110 +306,17 @@ export class Sequence implements Disposable {
     return summary !== undefined;
   }
 
-  /** Reads everything several times on the writer. What has changed meanwhile is noise, but only in this step. */
-  async #readRepeatedly(
-    all: readonly ScriptedRequest[],
-    times = 2,
-  ): Promise<{ readonly readings: readonly Reading[]; readonly masks: Masks }> {
-    const reads = all.filter((read) => this.requester.canSend(read));
-    const node = this.getWriter();
-    const firsts: Reading[] = [];
-    for (const read of reads) firsts.push({ read, answer: await this.#read(node, read) });
-    await this.#pause(repeatAfterMs);
-    const readings: Reading[] = [];
-    for (const { read, answer: first } of firsts) {
-      const answers = [first];
-      while (answers.length < times && !isUnavailable(first))
-        answers.push(await this.#read(node, read));
-      const answer = answers.at(-1) ?? first;
-      this.requester.keep(read, answers);
-      if (!isUnavailable(answer)) readings.push({ read, answer });
-    }
-    const noise = learnNoise(
-      readings.map(({ read: { id, operation } }) => ({
-        operation,
-        answers: this.requester.exchanges.get(id)?.answers ?? [],
-      })),
-    );
-    const masks = { noises: [noise], ignored: this.#driver.ignored };
-    for (const { operation } of reads)
-      if (isMasked(operation, masks)) this.#unstable.add(operation);
-    return { readings, masks };
-  }
-
-  /** Repeats the reads whose answers differ, until they agree or the time to settle is over. */
-  async #converge(
-    readings: readonly Reading[],
-    options: ConvergeOptions,
-  ): Promise<ReadDifference[]> {
-    const { node, writer, masks, countsAs, waitsFor = () => true } = options;
-    const { test, recorder } = this.#run;
-    const { script, checkerOptions } = test.plan;
-    const endNs =
-      recorder.nowNs() + 1e6 * (script?.settleMs ?? checkerOptions?.settleMs ?? defaultSettleMs);
-    let open = readings
-      .filter(({ read }) => !isMasked(read.operation, masks))
-      .map((each) => ({ ...each, later: [] as ApiAnswer[] }));
-    if (countsAs !== undefined) this.#count(open, countsAs);
-    const compare = (
-      { read, answer, later }: (typeof open)[number],
-      used = masks,
-    ): ReadDifference[] => compareAnswers(read, [answer, later.at(-1) ?? answer], used);
-    for (let delayMs = repeatAfterMs; open.length > 0; delayMs *= 3) {
-      for (const each of open) {
-        // Time passes for the writer too.
-        if (writer !== undefined) each.answer = await this.#read(writer, each.read);
-        each.later.push(await this.#read(node, each.read));
-      }
-      open = open.filter((each) => compare(each).length > 0);
-      const leftMs = (endNs - recorder.nowNs()) / 1e6;
-      if (leftMs <= 0 || this.#isOver() || !open.some((each) => compare(each).some(waitsFor)))
-        break;
-      await this.#pause(Math.min(delayMs, leftMs));
-    }
-    // A random answer differs from itself too, whereas a wrong one stays.
-    for (const each of open) each.later.push(await this.#read(node, each.read));
-    const noise = learnNoise(
-      open.map(({ read: { operation }, later }) => ({ operation, answers: later.slice(-2) })),
-    );
-    const silent = open.find(({ later }) => later.at(-1)?.status === 0);
-    if (silent !== undefined && countsAs !== undefined && !this.#isOver())
-      throw new ClusterFailure(`${node.id} no longer answers ${silent.read.operation}`);
-    return this.#isOver()
-      ? []
-      : open.flatMap((each) =>
-          compare(each, { ...masks, noises: [...(masks.noises ?? []), noise] }),
-        );
-  }
-
-  #count(readings: readonly Reading[], comparison: 'fault' | 'replica'): void {
-    for (const { read } of readings) this.#compared.add(read.id);
-    const accepted = readings.filter(({ answer }) => isAccepted(answer)).length;
-    this.#comparisons.set(comparison, (this.#comparisons.get(comparison) ?? 0) + accepted);
-  }
-
-  #read(node: Node, read: ScriptedRequest): Promise<ApiAnswer> {
-    return this.requester.send(node, read, 'read');
-  }
-
-  #isOver(): boolean {
-    return this.#run.earlyStop.signal.aborted;
-  }
-
   [Symbol.dispose](): void {
     this.requester.disconnect();
   }
 }
 
-interface ConvergeOptions {
-  readonly node: Node;
-  /** Present if its current answers count, and not the earlier ones. */
-  readonly writer?: Node;
-  readonly masks: Masks;
-  /** Whether a difference is worth waiting for. Default: any is. */
-  readonly waitsFor?: (difference: ReadDifference) => boolean;
-  /** The comparison to which the reads belong. Absent in a survey. */
-  readonly countsAs?: 'fault' | 'replica';
+/** An object that expires meanwhile changes its whole answer, which does not restore its field. */
+function overlaps(one: ReadDifference, other: ReadDifference): boolean {
+  return (
+    one.read === other.read &&
+    (isWithin(one.field, other.field) || isWithin(other.field, one.field))
+  );
 }
 
 /**

@@ -1,9 +1,8 @@
 // Draws the arguments of requests, and learns from the answers which choices a service accepts.
 //
-// Diverse values would never meet at the same object, so the pools are tiny, and their first values are by
-// far the most frequent. Each decision, such as a value or the presence of a field, has a record of how
-// often its options were accepted. Most refusals count against all decisions of a request, but only a wrong
-// one keeps failing. Nothing here knows a service or an operation.
+// Each decision, such as a value or the presence of a field, has a record of how often its options were
+// accepted. Most refusals count against all decisions of a request, but only a wrong one keeps failing. A
+// refusal that names a field counts mostly against that one. Nothing here knows a service or an operation.
 import {
   type ApiAnswer,
   type ApiOperation,
@@ -16,17 +15,8 @@ import {
 import type { Json } from '../../core/json.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import { type KnownValue, type KnownValues, type Label, estimateRelation } from './known-values.ts';
-
-const texts = ['a', 'b', '1', '0', 'c', '', '2', '-1', 'é x', 'x'.repeat(70)];
-
-const pools: Readonly<Record<Leaf['type'], readonly Json[]>> = {
-  name: ['a', 'b', 'c', '1'],
-  string: texts,
-  word: [...texts, '1.5', ...'*$>+-<=(#%&?@[^_~!'.split('')],
-  integer: [1, 0, 2, 10, 100_000, 3, -1, 1000],
-  number: [1, 0, 1.5, 2, -1, 0.1, 1e17],
-  boolean: [true, false],
-};
+import { Refusal } from './refusal.ts';
+import { type Option, listLiterals, longerTexts } from './literals.ts';
 
 /** A plain request takes only this many values of a pool. */
 const plainValues = 4;
@@ -39,17 +29,16 @@ const maxDepth = 6;
 const maxParts = { optional: 200, required: 5000 };
 /** The weight of all whole examples, once they have been tried, beside that of an option. */
 const examplePrior = 0.25;
+/** The share of the blame that the other decisions get if a refusal names a field, which may be by chance. */
+const sharedBlame = 0.1;
+/** The probability of an optional field whose absence a refusal has named. */
+const demandedPrior = 0.95;
+/** How much an operation that was never accepted prefers the identifiers that others have found in its collection. */
+const provenFactor = 30;
 
 interface Score {
   accepted: number;
   tried: number;
-}
-
-interface Option<Value> {
-  readonly key: string;
-  readonly value: Value;
-  /** Its weight before anything is known. */
-  readonly prior: number;
 }
 
 /** A place in the arguments of an operation. */
@@ -64,17 +53,33 @@ export interface DrawnLeaf {
   readonly shape: Leaf;
   readonly literal?: Json;
   readonly known?: KnownValue;
+  /** For an identifier in a URL: its collection, and the key of its option. */
+  readonly origin?: string | undefined;
   /** Whether later requests must not prefer it, although it is the newest. */
   readonly isRare?: boolean;
+}
+
+/** A field of a record, with the scores of the decisions about it and its value. */
+interface DrawnField {
+  readonly place: Place;
+  readonly isPresent: boolean;
+  readonly scores: readonly Score[];
+}
+
+/** A parameter that names the object of a request. */
+interface Identifier {
+  readonly score: Score;
+  /** Whether another operation has accepted such a value in the same collection. */
+  readonly isProven: boolean;
 }
 
 export interface Draft {
   readonly operation: ApiOperation;
   readonly args: Json;
   readonly scores: readonly Score[];
-  /** The scores of the parameters that name its object. */
-  readonly identifiers: readonly Score[];
+  readonly identifiers: readonly Identifier[];
   readonly leaves: readonly DrawnLeaf[];
+  readonly fields: readonly DrawnField[];
   /** Whether it needs the identifier of an object that does not exist yet. */
   readonly isPremature: boolean;
 }
@@ -84,8 +89,9 @@ interface Drawing {
   /** The probability of an optional field. At 0, the request is plain: short lists and the commonest values. */
   readonly fullness: number;
   readonly scores: Score[];
-  readonly identifiers: Score[];
+  readonly identifiers: Identifier[];
   readonly leaves: DrawnLeaf[];
+  readonly fields: DrawnField[];
   /** The number of shapes that have been drawn. */
   parts: number;
   isPremature: boolean;
@@ -99,6 +105,12 @@ export class ArgumentSource {
   /** The known values that writes have named, the newest last. */
   readonly #written: KnownValue[] = [];
   readonly #scores = new Map<string, Map<string, Score>>();
+  /** The origins of the identifiers that any operation has accepted. */
+  readonly #proven = new Set<string>();
+  /** The slots of the optional fields whose absence a refusal has named. */
+  readonly #demanded = new Set<string>();
+  /** By slot, the values that refusals have quoted when they named it. */
+  readonly #suggested = new Map<string, readonly string[]>();
 
   constructor(rng: Rng, known: KnownValues) {
     this.#rng = rng;
@@ -113,6 +125,7 @@ export class ArgumentSource {
       scores: [],
       identifiers: [],
       leaves: [],
+      fields: [],
       parts: 0,
       isPremature: false,
     };
@@ -124,16 +137,26 @@ export class ArgumentSource {
     return { ...drawing, args };
   }
 
-  learn({ operation, scores, identifiers, leaves }: Draft, answer: ApiAnswer): void {
+  learn(draft: Draft, answer: ApiAnswer): void {
+    const { operation, scores, identifiers, leaves } = draft;
     const wasAccepted = isAccepted(answer);
     // A guessed identifier explains a 404. A value that shared the blame by chance would hardly be drawn again.
-    const guesses = identifiers.filter(({ accepted }) => accepted === 0);
-    for (const score of new Set(answer.status === 404 && guesses.length > 0 ? guesses : scores)) {
-      score.tried++;
+    const guesses = listGuesses(identifiers);
+    const isMissing = answer.status === 404 && guesses.length > 0;
+    // A command language has positions, and its fields' names mean nothing to the service.
+    const isExplained = !wasAccepted && !isMissing && operation.path.length > 0;
+    const named = isExplained ? this.#heed(draft, new Refusal(answer)) : [];
+    // A service that names a field has found the request's object.
+    const cleared = named.length === 0 ? [] : identifiers.map(({ score }) => score);
+    for (const score of new Set(isMissing ? guesses : scores)) {
+      if (cleared.includes(score) && !named.includes(score)) continue;
+      score.tried += named.length === 0 || named.includes(score) ? 1 : sharedBlame;
       score.accepted += Number(wasAccepted);
     }
-    for (const { place, literal, known, isRare = false } of leaves) {
-      if (known !== undefined) known.refusals = wasAccepted ? 0 : known.refusals + 1;
+    for (const { place, literal, known, origin, isRare = false } of leaves) {
+      if (wasAccepted && origin !== undefined) this.#proven.add(origin);
+      if (known !== undefined && named.length === 0)
+        known.refusals = wasAccepted ? 0 : known.refusals + 1;
       if (!wasAccepted || operation.isRead) continue;
       const value = known !== undefined && known.reference === undefined ? known.value : literal;
       if (typeof value === 'string' || typeof value === 'number')
@@ -141,6 +164,20 @@ export class ArgumentSource {
       if (typeof literal === 'string' && literal !== '' && !isRare)
         this.#known.addSent(operation, place, literal);
     }
+  }
+
+  /** Follows a refusal in later requests, and returns the scores of the fields that it names. */
+  #heed({ fields, leaves, args }: Draft, refusal: Refusal): Score[] {
+    // The first level has the parts of a request, such as its body.
+    const named = fields.filter(({ place }) => place.path.length > 1 && refusal.names(place.name));
+    for (const { place, isPresent } of named) if (!isPresent) this.#demanded.add(place.slot);
+    const sent = JSON.stringify(args);
+    const values = refusal.values.filter((value) => !sent.includes(JSON.stringify(value)));
+    for (const { place, shape } of leaves) {
+      if (shape.type === 'string' && refusal.names(place.name))
+        this.#suggested.getOrInsert(place.slot, [...values, ...longerTexts]);
+    }
+    return named.flatMap(({ scores }) => scores);
   }
 
   /** Lists an accepted request once with each value that one of its leaves has never had. A refusal then blames that value alone. */
@@ -152,6 +189,7 @@ export class ArgumentSource {
         args: replaceAt(draft.args, place.path, value),
         scores: [this.#getScore(place.slot, key)],
         identifiers: [],
+        fields: [],
         leaves: [{ place, shape, literal: value, isRare: true }],
       }));
   }
@@ -227,14 +265,20 @@ export class ArgumentSource {
       this.#isThorough && isDocument && nested.length === 1 && !isLarge(path, drawing);
     for (const { name, shape, presence, context } of fields) {
       const own = { slot: `${slot} ${name}`, name, context, path: [...path, name] };
-      const prior = presence === 'usual' ? 0.5 + drawing.fullness / 2 : share;
+      const usual = presence === 'usual' ? 0.5 + drawing.fullness / 2 : share;
+      const prior = this.#demanded.has(own.slot) ? demandedPrior : usual;
       const options = [
         { key: 'present', value: true, prior: isLarge(path, drawing) ? 0 : prior },
         { key: 'absent', value: false, prior: 1 - prior },
       ];
       const isNeeded = presence === 'required' || (keepsNested && shape.kind === 'record');
-      if (isNeeded || this.#choose(`${own.slot}?`, options, drawing).value)
-        record[name] = this.#drawShape(shape, own, drawing);
+      const firstScore = drawing.scores.length;
+      const isPresent = isNeeded || this.#choose(`${own.slot}?`, options, drawing).value;
+      const firstOfValue = drawing.scores.length;
+      if (isPresent) record[name] = this.#drawShape(shape, own, drawing);
+      // A field that was demanded is not wrong for being present.
+      const from = isPresent && this.#demanded.has(own.slot) ? firstOfValue : firstScore;
+      drawing.fields.push({ place: own, isPresent, scores: drawing.scores.slice(from) });
     }
     for (const { name, lengthOf = '' } of fields) {
       const list = record[lengthOf];
@@ -245,8 +289,9 @@ export class ArgumentSource {
 
   #drawLeaf(shape: Leaf, place: Place, drawing: Drawing): Json {
     const { operation } = drawing;
-    const plainCount = (shape.examples?.length ?? 0) + plainValues;
-    const literals = listLiterals(shape).slice(0, drawing.fullness === 0 ? plainCount : undefined);
+    const examples = [...(shape.examples ?? []), ...(this.#suggested.get(place.slot) ?? [])];
+    const count = drawing.fullness === 0 ? examples.length + plainValues : undefined;
+    const literals = listLiterals({ ...shape, examples }).slice(0, count);
     const hasBeenAccepted = ({ key }: { key: string }): boolean =>
       this.#getScore(place.slot, key).accepted > 0;
     const refused = literals.filter(
@@ -267,9 +312,22 @@ export class ArgumentSource {
       if (values.length > 0 && prior > 0)
         options.push({ key: source.key, value: values, prior: isAlive ? prior : prior / 20 });
     }
-    const chosen = this.#choose(place.slot, options, drawing);
-    if (place.path[0] === 'params')
-      drawing.identifiers.push(this.#getScore(place.slot, chosen.key));
+    const isIdentifier = place.path[0] === 'params';
+    const getOrigin = (key: string): string | undefined =>
+      isIdentifier && place.context !== undefined ? `${place.context} ${key}` : undefined;
+    const isProven = (key: string): boolean => this.#proven.has(getOrigin(key) ?? '');
+    const weighed = options.some(hasBeenAccepted)
+      ? options
+      : options.map((each) =>
+          isProven(each.key) ? { ...each, prior: provenFactor * each.prior } : each,
+        );
+    const chosen = this.#choose(place.slot, weighed, drawing);
+    const origin = getOrigin(chosen.key);
+    if (isIdentifier)
+      drawing.identifiers.push({
+        score: this.#getScore(place.slot, chosen.key),
+        isProven: isProven(chosen.key),
+      });
     if (literals.some(({ key }) => key === chosen.key)) {
       const triedLiterals = literals.reduce(
         (sum, { key }) => sum + this.#getScore(place.slot, key).tried,
@@ -278,12 +336,12 @@ export class ArgumentSource {
       // The refusals may have had another cause, such as a missing parent, so some attempts continue.
       const isFutile = shape.type === 'name' && !literals.some(hasBeenAccepted);
       drawing.isPremature ||= isFutile && this.#rng.float() > 0.2 + 3 / triedLiterals;
-      drawing.leaves.push({ place, shape, literal: chosen.value as Json });
+      drawing.leaves.push({ place, shape, literal: chosen.value as Json, origin });
       return chosen.value as Json;
     }
     const known = this.#pickKnown(chosen.value as readonly KnownValue[], operation.isRead);
     if (!operation.isRead) this.#written.push(known);
-    drawing.leaves.push({ place, shape, known });
+    drawing.leaves.push({ place, shape, known, origin });
     return known.reference ?? known.value;
   }
 
@@ -318,6 +376,12 @@ export class ArgumentSource {
   }
 }
 
+function listGuesses(identifiers: readonly Identifier[]): Score[] {
+  const unknown = identifiers.filter(({ score }) => score.accepted === 0);
+  const wild = unknown.filter(({ isProven }) => !isProven);
+  return (wild.length > 0 ? wild : unknown).map(({ score }) => score);
+}
+
 /** Whether a request must end as soon as its shapes allow. */
 function isLarge(path: Place['path'], { parts }: Drawing): boolean {
   return path.length >= maxDepth || parts > maxParts.optional;
@@ -325,35 +389,6 @@ function isLarge(path: Place['path'], { parts }: Drawing): boolean {
 
 function toEqualOptions<Value>(values: readonly Value[]): Option<Value>[] {
   return values.map((value, at) => ({ key: String(at), value, prior: 1 }));
-}
-
-function listLiterals(shape: Leaf): Option<Json>[] {
-  const { type, examples = [], encoding, step, min = -Infinity, max = Infinity } = shape;
-  const fitNumber = (value: number): number => {
-    if (step === undefined || step <= 0) return Math.min(max, Math.max(min, value));
-    const factor = Math.max(Math.ceil(min / step), Math.round(value / step));
-    const multiple = Math.min(Math.floor(max / step), factor) * step;
-    // Three times 0.1 is not 0.3.
-    return Number.isInteger(multiple) ? multiple : Number(multiple.toPrecision(15));
-  };
-  const fit = (value: Json): Json => {
-    if (typeof value === 'number') return fitNumber(value);
-    if (typeof value !== 'string') return value;
-    return value.padEnd(Math.min(min, 10_000), value.at(-1) ?? 'a').slice(0, max);
-  };
-  const encode = (value: Json): Json => {
-    if (encoding === 'decimal') return JSON.stringify(value);
-    return encoding === 'base64' && typeof value === 'string' ? btoa(value) : value;
-  };
-  const values = new Set([...examples, ...pools[type].map(fit).map(encode)]);
-  return [...values].map((value, rank) => {
-    const usual = type === 'boolean' ? 1 : (rank + 1) ** -1.3;
-    return {
-      key: `=${JSON.stringify(value)}`,
-      value,
-      prior: rank < examples.length ? 3 * usual : usual,
-    };
-  });
 }
 
 function fits(value: string | number, { type, encoding }: Leaf): boolean {

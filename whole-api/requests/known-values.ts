@@ -1,4 +1,4 @@
-// The values that earlier writes have returned or stored, which later requests can name.
+// The values that earlier requests have returned or stored, which later requests can name.
 import type { ApiAnswer, ApiOperation } from '../../core/api/description.ts';
 import type { Reference } from '../../core/api/script.ts';
 import type { Json } from '../../core/json.ts';
@@ -60,7 +60,9 @@ export class KnownValues {
     if (!this.#origins.has(key)) this.#origins.set(key, { value, refusals: 0 });
   }
 
-  addAnswer(operation: ApiOperation, id: number, { body, createdId }: ApiAnswer): void {
+  /** Returns whether the answer has a new identifier. */
+  addAnswer(operation: ApiOperation, id: number, { body, createdId }: ApiAnswer): boolean {
+    let isNew = false;
     let left = maxValuesPerAnswer;
     const visit = (value: Json | undefined, path: readonly (string | number)[]): void => {
       const names = path.slice(1).filter((key) => typeof key === 'string');
@@ -69,7 +71,7 @@ export class KnownValues {
       if (typeof value === 'object' && value !== null) {
         for (const [key, part] of Object.entries(value) as [string, Json][])
           visit(part, [...path, Array.isArray(value) ? Number(key) : key]);
-      } else if (isUsable(value)) {
+      } else if (isUsable(value) && !(operation.isRead && this.#has(name, value))) {
         left--;
         const nouns = [...listNouns(operation), ...splitWords(names.at(-2) ?? '')];
         const source = this.#getSource(
@@ -79,6 +81,7 @@ export class KnownValues {
           false,
         );
         const key = String(value).length >= minUniqueLength ? value : `${name}=${value}`;
+        isNew ||= isIdentifierSource(source) && !this.#origins.has(key);
         const known = this.#origins.get(key) ?? {
           value,
           reference: { $from: [id, ...path] },
@@ -91,6 +94,16 @@ export class KnownValues {
     visit(createdId, ['createdId']);
     // A mere word, such as OK, identifies nothing.
     if (typeof body !== 'string' || /\d/.test(body)) visit(body, ['body']);
+    return isNew;
+  }
+
+  /** The position of an object in a list may differ between runs, so a write is the better origin. */
+  #has(name: string, value: string | number): boolean {
+    const field = splitWords(name).join();
+    return this.list().some(
+      ({ words, values, isSent }) =>
+        !isSent && words.join() === field && values.some((each) => each.value === value),
+    );
   }
 
   #getSource(key: string, name: string, nouns: readonly string[], isSent: boolean): Source {
@@ -106,13 +119,17 @@ export class KnownValues {
   }
 }
 
+function isIdentifierSource({ words }: Source): boolean {
+  return identifierWords.includes(words.at(-1) ?? '');
+}
+
 function isUsable(value: unknown): value is string | number {
   if (typeof value !== 'string') return typeof value === 'number';
   return value !== '' && value.length <= maxValueLength;
 }
 
 /** Splits a name in any case into lowercase words without a plural ending. */
-function splitWords(name: string): string[] {
+export function splitWords(name: string): string[] {
   const words = name.match(/[A-Z]{2,}s(?![a-z])|[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g) ?? [];
   return words.map((word) =>
     word.toLowerCase().replace(/(?<=ss|x)es$|(?<=[^s]{2}|\w{2}[^s])s$/, ''),
@@ -133,7 +150,7 @@ function listNouns({ path }: ApiOperation): string[] {
 export function estimateRelation(label: Label, operation: ApiOperation, source: Source): number {
   const words = splitWords(label.name);
   const last = words.at(-1) ?? '';
-  const isIdentifier = identifierWords.includes(source.words.at(-1) ?? '');
+  const isIdentifier = isIdentifierSource(source);
   const nouns = [
     ...words,
     ...splitWords(label.context ?? ''),

@@ -8,6 +8,7 @@ import {
 import type { Rng } from '../../core/math/rng.ts';
 import { ArgumentSource, type Draft, pickWeighted } from './arguments.ts';
 import { KnownValues } from './known-values.ts';
+import { listsParentOf, selectLookups } from './lookups.ts';
 
 /** Sends a request, and resolves with its ID and its answer. */
 export type Send = (
@@ -20,6 +21,15 @@ const maxWritesInFocus = 20;
 const variedShare = 0.2;
 const maxReads = 120;
 const maxRetries = 8;
+
+export interface RequestOptions {
+  /** Whether no operation of the run's groups is favored. Default: false. */
+  readonly isEven?: boolean;
+  /** Runs with consecutive turns go through all groups. `all` takes them at once. Default: 0. */
+  readonly turn?: number | 'all';
+  /** Sends a read to whose answer later requests may refer. Default: none is sent. */
+  readonly lookUp?: Send;
+}
 
 export class RequestSource {
   readonly #rng: Rng;
@@ -35,14 +45,22 @@ export class RequestSource {
   readonly #swept = new Set<string>();
   /** The reads that have been accepted, by their text. They may find an object that was deleted since. */
   readonly #earlierReads = new Map<string, ApiRequest>();
+  readonly #creators = new Set<ApiOperation>();
+  /** The reads that were looked up since a further write operation was accepted. */
+  readonly #lookedUp = new Set<ApiOperation>();
+  readonly #sendLookup: Send | undefined;
 
-  /** `isEven` favors no operation of the run's groups. Runs with consecutive values of `turn` go through all groups. */
-  constructor(operations: readonly ApiOperation[], rng: Rng, { isEven = false, turn = 0 } = {}) {
+  constructor(
+    operations: readonly ApiOperation[],
+    rng: Rng,
+    { isEven = false, turn = 0, lookUp }: RequestOptions = {},
+  ) {
+    this.#sendLookup = lookUp;
     this.#rng = rng;
     this.#operations = operations;
     this.#arguments = new ArgumentSource(rng, this.#known);
     const writes = operations.filter(({ isRead }) => !isRead);
-    this.#focus = selectFocus(writes, rng, turn);
+    this.#focus = turn === 'all' ? writes : selectFocus(writes, rng, turn);
     this.#weights = weighWrites(writes, this.#focus, rng, isEven ? [1] : [0.05, 1, 1, 3]);
   }
 
@@ -56,6 +74,11 @@ export class RequestSource {
     return this.#focus
       .filter((each) => (this.#counts.get(each)?.accepted ?? 0) === 0)
       .sort((one, other) => Number(isDeletion(one)) - Number(isDeletion(other)));
+  }
+
+  /** Lists the writes that have returned a new identifier, in the order of their first success. */
+  listCreators(): ApiOperation[] {
+    return [...this.#creators].filter((each) => !isDeletion(each));
   }
 
   /** How many operations the run concentrates on. */
@@ -72,6 +95,8 @@ export class RequestSource {
     // Refusals teach nothing until one request has been accepted, and a plain one has the best chance.
     for (let turn = 0; !(await this.#send(draft, send, turn > 0)); turn++) {
       const { accepted = 0 } = this.#counts.get(operation) ?? {};
+      if (accepted === 0 && turn === 1)
+        await this.#lookUp(selectLookups(operation, this.#listReads()));
       draft = this.#arguments.draw(operation, 0);
       const isHopeless = draft.isPremature || !this.#weights.has(operation);
       if (accepted > 0 || turn >= maxRetries || isHopeless) return false;
@@ -80,9 +105,19 @@ export class RequestSource {
     return true;
   }
 
-  /** Lists one read of each operation, for a system without data. */
-  listFirstReads(): ApiRequest[] {
-    const reads = this.#operations.filter(({ isRead }) => isRead);
+  /** Lists one read of each operation, for a system without data. Objects that it has from the start are looked up. */
+  async listFirstReads(): Promise<ApiRequest[]> {
+    const reads = this.#listReads();
+    const isCreatable = ({ path }: ApiOperation): boolean =>
+      this.#operations.some((other) => !other.isRead && other.path.join('/') === path.join('/'));
+    await this.#lookUp(
+      reads.filter(
+        (read) =>
+          !isCreatable(read) &&
+          read.path.length > 0 &&
+          reads.some((other) => listsParentOf(read, other)),
+      ),
+    );
     return reads.map((operation) => toRequest(this.#arguments.draw(operation, 0)));
   }
 
@@ -95,7 +130,7 @@ export class RequestSource {
       isGeneric === true ||
       written.has(group) ||
       !this.#operations.some((other) => other.group === group && !other.isRead);
-    const all = this.#operations.filter(({ isRead }) => isRead);
+    const all = this.#listReads();
     const operations = all.length <= maxWritesInFocus ? all : all.filter(isRelevant);
     const draws = Math.min(24, Math.ceil((2 * maxReads) / operations.length));
     const sent = new Set<string>();
@@ -114,6 +149,21 @@ export class RequestSource {
     }
     for (const [text, request] of found) this.#earlierReads.set(text, request);
     return selectEvenly([...this.#earlierReads.values()].reverse(), maxReads);
+  }
+
+  #listReads(): ApiOperation[] {
+    return this.#operations.filter(({ isRead }) => isRead);
+  }
+
+  async #lookUp(reads: readonly ApiOperation[]): Promise<void> {
+    if (this.#sendLookup === undefined) return;
+    for (const read of reads.filter((each) => !this.#lookedUp.has(each))) {
+      this.#lookedUp.add(read);
+      const draft = this.#arguments.draw(read, 0);
+      const { id, answer } = await this.#sendLookup(toRequest(draft));
+      this.#arguments.learn(draft, answer);
+      if (isAccepted(answer)) this.#known.addAnswer(read, id, answer);
+    }
   }
 
   #drawWrite(): Draft | undefined {
@@ -144,9 +194,10 @@ export class RequestSource {
     const { id, answer } = await send(toRequest(draft));
     const wasAccepted = isAccepted(answer);
     this.#arguments.learn(draft, answer);
-    if (wasAccepted) this.#known.addAnswer(operation, id, answer);
+    if (wasAccepted && this.#known.addAnswer(operation, id, answer)) this.#creators.add(operation);
     // It may stream or block, and each further attempt would cost a timeout.
     if (answer.status === 0) this.#weights.delete(operation);
+    if (wasAccepted && (this.#counts.get(operation)?.accepted ?? 0) === 0) this.#lookedUp.clear();
     // Only the first success of an operation counts among its retries and variations.
     const isFirst = wasAccepted && this.#counts.get(operation)?.accepted === 0;
     if (isRepetition && !isFirst) return wasAccepted;

@@ -8,15 +8,20 @@ import { executeTest } from '../../../runner/execute.ts';
 import type { Execution } from '../../../runner/execution.ts';
 import { noSink } from '../../../runner/recorder.ts';
 import { createTemporaryWorkDirectory } from '../../../worlds/local/work-directory.ts';
+import { type Procedure, getProcedure } from '../../../runner/procedure.ts';
 
-/** Executes a plan in a new world of its kind, and keeps nothing of it. */
+/** Executes a plan in a new world of its kind, and keeps nothing of it. `perform` replaces that of its procedure. */
 export async function executeUnsaved(
   plan: Plan,
   parts: Parts,
   signal: AbortSignal | undefined,
+  perform?: Procedure['perform'],
 ): Promise<Execution> {
   const world = await loadWorld(plan.world);
-  const request = { plan, parts: await renewParts(plan, parts), world, keep: false };
+  const renewed = await renewParts(plan, parts);
+  const procedure = perform && { ...getProcedure(renewed.workload), perform };
+  const workload = procedure ? { ...renewed.workload, procedure } : renewed.workload;
+  const request = { plan, parts: { ...renewed, workload }, world, keep: false };
   if (world.time !== undefined) {
     const test = createTest(request, { runId: 'simulated', workDir: '' });
     return world.time.run(() => executeTest(test, noSink, { signal }));

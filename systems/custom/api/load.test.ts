@@ -362,3 +362,10 @@ it('a served description may refer to itself, but to no file', async () => {
   expect((await read('#/job')).operations).toHaveLength(1);
   await expect(read(file)).rejects.toThrow('expected a $ref within the served description');
 });
+
+it('takes the values that the prose of a field quotes', async () => {
+  const name = { type: 'string', description: "The zone's name, such as “a.test.” or `b.test.`" };
+  const sent = await generate(describeBody({ required: ['name'], properties: { name } }));
+  expect(sent).toContain('POST /jobs {"name":"a.test."}');
+  expect(sent).toContain('POST /jobs {"name":"b.test."}');
+});

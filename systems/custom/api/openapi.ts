@@ -17,7 +17,7 @@ import {
   toText,
 } from './http-operation.ts';
 import { formatHeader, formatSegment, listPairs } from './parameter-styles.ts';
-import { SchemaShapes } from './schema-shapes.ts';
+import { SchemaShapes, listQuotedIn } from './schema-shapes.ts';
 
 const methods = ['get', 'query', 'put', 'post', 'patch', 'delete'];
 
@@ -160,7 +160,9 @@ function toField(parameter: JsonObject, { shapes, documents }: Context): Field {
   const { name, required, content } = parameter;
   const [media = parameter] = Object.values(isObject(content) ? content : {}).filter(isObject);
   const shape = shapes.toShape(media.schema ?? parameter, listExamples(media, documents));
-  return shapes.toField(toText(name), shape, required === true);
+  const isBare = shape.kind === 'leaf' && shape.type === 'string' && shape.examples?.length === 0;
+  const described = isBare ? { ...shape, examples: listQuotedIn(parameter) } : shape;
+  return shapes.toField(toText(name), described, required === true);
 }
 
 /** Lists the examples of a parameter or a media type. One that has only an `externalValue` is not fetched. */

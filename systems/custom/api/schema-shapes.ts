@@ -2,6 +2,7 @@
 // which requests are valid, so constraints such as `pattern` and `not` are left to learning.
 import type { Field, Leaf, Shape } from '../../../core/api/description.ts';
 import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
+import { listQuoted } from '../../../core/api/quoted.ts';
 import type { Documents } from './documents.ts';
 import { toList } from './http-operation.ts';
 import { SchemaParts } from './schema-parts.ts';
@@ -169,8 +170,13 @@ function toLeaf(schema: JsonObject, type: Json): Leaf {
   if (/^u?int\d+$/.test(format)) return { kind: 'leaf', type: 'integer', encoding: 'decimal' };
   if (format === 'byte' || schema.contentEncoding === 'base64')
     return { ...text, encoding: 'base64' };
-  const examples = formatted[format] ?? [];
+  const examples = formatted[format] ?? listQuotedIn(schema);
   return { ...text, examples, min: toNumber(schema.minLength), max: toNumber(schema.maxLength) };
+}
+
+/** Many descriptions give their examples only in prose. */
+export function listQuotedIn({ description }: JsonObject): string[] {
+  return typeof description === 'string' ? listQuoted(description) : [];
 }
 
 /** An exclusive bound is a number from OpenAPI 3.1 on, and before that a switch of the inclusive one. */
