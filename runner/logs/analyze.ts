@@ -42,7 +42,6 @@ import { type SurvivedError, judgeSurvivedErrors } from './survived-errors.ts';
 import {
   type UncaughtException,
   findUncaughtExceptions,
-  maxExcerptLines,
   normalizeLine,
 } from './uncaught-exceptions.ts';
 import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
@@ -156,7 +155,7 @@ function takeReports(log: NodeLog, options: LogCheckerOptions): Omit<SortedLines
       ...classifyReport(report),
       summary: `${node} reported ${describeReport(report)}`,
       ...(Number.isFinite(origin.latestNs) && { atNs: origin.latestNs }),
-      log: whole.filter((line) => line !== '').slice(0, maxExcerptLines),
+      log: whole.slice(0, 1),
       ...judge({ ...seen, ...origin, lines: whole, manner: 'defect' }, options),
     };
   });

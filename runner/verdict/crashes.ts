@@ -11,7 +11,6 @@ import { type FaultWindow, covers } from '../faults/fault-windows.ts';
 import {
   type UncaughtException,
   findUncaughtExceptions,
-  maxExcerptLines,
   splitLog,
 } from '../logs/uncaught-exceptions.ts';
 import { type JudgedVerdict, summarizeFindings } from '../findings/findings.ts';
@@ -152,8 +151,8 @@ function observeDetectedEnding(
   const detected = findFatalReport(lines, code);
   if (detected === undefined) return undefined;
   const cause = lines[detected.at] ?? '';
-  const whole = lines.slice(detected.at, detected.end);
-  const log = whole.filter((line) => line !== '').slice(0, maxExcerptLines);
+  // The stacks are in `detected`.
+  const log = [cause];
   const { atNs, wasStopping, isChild } = ending;
   const seen: ProcessFailure = {
     kind: 'crash',
@@ -162,14 +161,14 @@ function observeDetectedEnding(
     latestNs: atNs,
     code,
     signal,
-    lines: whole,
+    lines: lines.slice(detected.at, detected.end),
     manner: 'defect',
     wasStopping,
     isChild,
     startNs,
     gaps,
   };
-  return { node, ...ending, code, signal, cause, log, detected, seen, report: [cause] };
+  return { node, ...ending, code, signal, cause, log, detected, seen, report: log };
 }
 
 /** Says where the end of a log names an error of the disk. */
