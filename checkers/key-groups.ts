@@ -6,6 +6,7 @@ import { type Verdict, evidenceKey, mergeValidity } from '../core/verdict/verdic
 import {
   type LinearizabilityEvidence,
   compareFailures,
+  compareSeverity,
   validSummary,
 } from './linearizability/evidence.ts';
 import type { Model } from './models/model.ts';
@@ -62,13 +63,16 @@ async function checkGroups(
   return { ...verdict, summary, details: { ...details, ...(caveat !== undefined && { caveat }) } };
 }
 
-/** Of two violations, the worse is the one that a check of both keys together would quote. */
+/** Of two violations, the worse has the more severe anomaly, or else is the earlier. */
 function isWorse(one: Verdict, other: Verdict): boolean {
   if (one.valid !== other.valid) return mergeValidity([one.valid, other.valid]) === one.valid;
   const [first, second] = [one, other].map(({ [evidenceKey]: evidence }) =>
-    evidence?.kind === 'counterexamples' ? evidence.failures[0] : undefined,
+    evidence?.kind === 'counterexamples'
+      ? evidence.failures.toSorted(compareSeverity)[0]
+      : undefined,
   );
-  return first !== undefined && (second === undefined || compareFailures(first, second) < 0);
+  if (first === undefined || second === undefined) return first !== undefined;
+  return (compareSeverity(first, second) || compareFailures(first, second)) < 0;
 }
 
 /** Sums the numbers of two `details` and their uses of each algorithm, and joins their keys without a verdict. */

@@ -17,7 +17,7 @@ import type { RunListener, Test } from './test.ts';
 /** What decides which cluster a command gets. A `Test` is one. */
 export interface SessionTest extends Pick<Test, 'system' | 'world' | 'clock' | 'cluster'> {
   readonly plan: Declarations['plan'] &
-    Pick<Plan, 'nodes' | 'conditions' | 'electionMs' | 'geography' | 'upgrade'> &
+    Pick<Plan, 'nodes' | 'conditions' | 'cut' | 'electionMs' | 'geography' | 'upgrade'> &
     Partial<Pick<Plan, 'seed'>>;
 }
 
@@ -105,6 +105,7 @@ function startNodes(
     system,
     settings: plan.settings,
     electionMs: plan.electionMs,
+    maxActs: plan.cut?.maxActs,
     ...(plan.seed !== undefined && { seed: plan.seed }),
     ...(plan.conditions && { conditions: plan.conditions }),
     ...(plan.geography && { linkFaults: true, linkImpairments: true, hasDistances: true }),

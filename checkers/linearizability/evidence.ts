@@ -35,14 +35,34 @@ export function toEvidence({ failures }: LinearizabilityEvidence): Evidence {
 export const maxFailures = 8;
 export const maxShownOperations = 60;
 
-/** Orders failures by the severity of their anomaly, and then by time. */
+/** Orders failures by time, because a later one may be the consequence of an earlier one. */
 export function compareFailures(
+  one: LinearizabilityFailure,
+  other: LinearizabilityFailure,
+): number {
+  return one.window.toNs - other.window.toNs || compareSeverity(one, other);
+}
+
+/** Orders failures by their anomalies, the worst first. */
+export function compareSeverity(
   one: LinearizabilityFailure,
   other: LinearizabilityFailure,
 ): number {
   const rank = ({ anomaly = 'not linearizable' }: LinearizabilityFailure): number =>
     anomalyNames.indexOf(anomaly);
-  return rank(one) - rank(other) || one.window.toNs - other.window.toNs;
+  return rank(one) - rank(other);
+}
+
+export function isDataLoss({ anomaly }: LinearizabilityFailure): boolean {
+  return anomaly === 'lost write' || anomaly === 'split brain';
+}
+
+/** Quotes the first failure. A reader must not take it for a harmless one if data was lost later. */
+export function summarizeFailures(failures: readonly LinearizabilityFailure[]): string | undefined {
+  const [first] = failures;
+  const loss = failures.find(isDataLoss);
+  if (first === undefined || loss === undefined || loss === first) return first?.summary;
+  return `${first.summary}; later, ${prefixWithKey(loss.key, String(loss.anomaly))}`;
 }
 
 /**

@@ -4,7 +4,13 @@ import { attempt } from '../attempt.ts';
 import type { Model } from '../models/model.ts';
 import { valueKey } from '../models/value.ts';
 import { createDecider } from './algorithm.ts';
-import { compareFailures, maxFailures, describeUnexplained } from './evidence.ts';
+import {
+  compareFailures,
+  compareSeverity,
+  describeUnexplained,
+  isDataLoss,
+  maxFailures,
+} from './evidence.ts';
 import { isFinalRead, readKeyHistories } from './explain/key-history.ts';
 import { buildCounterexample } from './counterexample.ts';
 import { type Partition, filterPartition } from './partition.ts';
@@ -16,7 +22,7 @@ export interface FailedPartition {
 }
 
 export interface Failures {
-  /** The most severe first. */
+  /** The earliest first. */
   readonly failures: readonly LinearizabilityFailure[];
   /** The evidence that could not be computed, and why. */
   readonly problems: readonly string[];
@@ -24,7 +30,7 @@ export interface Failures {
 
 /**
  * Builds counterexamples for the first non-linearizable sub-histories (usually one per key) and for
- * those that lost a write. Returns the most severe ones, with any problems met while computing
+ * those that lost a write. Returns the earliest and the most severe ones, with any problems met while computing
  * them.
  */
 export function explainFailedPartitions(
@@ -62,11 +68,9 @@ export function explainFailedPartitions(
     ? []
     : explainAll(findPersistentViolations(model, failed)).filter(isDataLoss);
   const byKey = new Map([...first, ...lost].map((failure) => [failure.key, failure]));
-  return { failures: [...byKey.values()].sort(compareFailures).slice(0, maxFailures), problems };
-}
-
-function isDataLoss({ anomaly }: LinearizabilityFailure): boolean {
-  return anomaly === 'lost write' || anomaly === 'split brain';
+  const all = [...byKey.values()].sort(compareFailures);
+  const kept = new Set([...all.slice(0, 1), ...all.toSorted(compareSeverity)]);
+  return { failures: [...kept].slice(0, maxFailures).sort(compareFailures), problems };
 }
 
 const maxScreenedPartitions = 200;

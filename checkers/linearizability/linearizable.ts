@@ -12,6 +12,7 @@ import type { Decision } from './decider.ts';
 import {
   type LinearizabilityEvidence,
   namePartitions,
+  summarizeFailures,
   toEvidence,
   validSummary,
 } from './evidence.ts';
@@ -100,7 +101,7 @@ async function checkLinearizability(
   const summary = {
     valid: () => validSummary(model, details()),
     invalid: () =>
-      `not linearizable: ${details().failures[0]?.summary ?? details().problems?.[0] ?? ''}`,
+      `not linearizable: ${summarizeFailures(details().failures) ?? details().problems?.[0] ?? ''}`,
     unknown: () => unknownSummary(outcome),
   };
   return {

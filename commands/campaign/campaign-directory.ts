@@ -16,6 +16,7 @@ import type { UnconfirmedLine } from './unconfirmed.ts';
 import { detectKind, isFile, rejectOtherKind, resultKinds } from '../../results/kinds.ts';
 import { isLink, truncateInside } from '../../core/host/files.ts';
 import { readCampaignPlan, toRegressionLine, toResultLine } from './read-campaign.ts';
+import type { ShortenedExample } from './bugs/occurrences.ts';
 
 export const campaignFile = resultKinds.campaign.marker;
 export const resultsFile = 'results.jsonl';
@@ -30,6 +31,8 @@ export interface SavedLine {
   readonly path: string;
   /** Set if this run differed from the first run of its seed, which is the one in `results.jsonl`. */
   readonly hasDiffered?: true;
+  /** Present if an experiment has shortened this run. It then stands for one bug of the seed's whole run. */
+  readonly shortened?: ShortenedExample;
 }
 
 /** Creates `<store>/campaign/<timestamp>/` and writes the plan to it. */

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { PoolSize } from '../shared/executor/paying-threads.ts';
 import { entryUrl } from '../../core/entry-point.ts';
-import type { Plan, Results } from '../../core/run/run.ts';
-import type { RunCut, ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
+import type { Plan, Results, RunCut } from '../../core/run/run.ts';
+import type { ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { Annotation, CampaignTasks, Confirmation, SaveOptions, SaveResult } from './thread.ts';
 import {
   type Digest,

@@ -8,7 +8,7 @@ import { type FailureGroups, createFailureGroups } from './failure-groups.ts';
 import { type RunOrder, type RunId, createRunOrder } from './run-order.ts';
 import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './pool.ts';
-import type { SavedCampaign } from './campaign-directory.ts';
+import type { SavedCampaign, SavedLine } from './campaign-directory.ts';
 import type { SeedRange } from './seeds.ts';
 import { Tally } from './tally.ts';
 import { UnconfirmedFailures } from './unconfirmed.ts';
@@ -46,7 +46,11 @@ export function restoreProgress(
   const tally = new Tally();
   const groups = createFailureGroups();
   const firsts = new Map<number, ResultLine>();
-  const savedRuns = new Map([...saved].map((each) => [runKey(each), each]));
+  const savedRuns = new Map<string, SavedLine>();
+  for (const each of saved) {
+    if (each.shortened === undefined) savedRuns.set(runKey(each), each);
+    else bugs.markShortened(each, each.shortened, each.path);
+  }
   const unconfirmed = new UnconfirmedFailures();
   for (const line of seen) unconfirmed.add(line);
   let wallMs = 0;

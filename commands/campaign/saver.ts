@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BugExperiment } from '../shared/experiment/save-experiment.ts';
 import { getNodeKind, worldTraits } from '../../core/cluster/world-traits.ts';
-import type { Plan } from '../../core/run/run.ts';
+import type { Plan, RunCut } from '../../core/run/run.ts';
 import type { ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
 import { type SavedLine, openCampaignJournal, savedFile } from './campaign-directory.ts';
 import type { BugGroup, BugTally } from './bugs/bug-tally.ts';
 import type { Planner } from './combinations.ts';
-import type { Digest } from './digest.ts';
+import { type Digest, listDigestBugs } from './digest.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './pool.ts';
@@ -16,6 +16,9 @@ import type { Confirmation, SaveOptions, SaveResult } from './thread.ts';
 import type { TimeLimit } from './time-limit.ts';
 import type { Journal } from '../../results/journal.ts';
 import { pointLatestAt } from '../../results/latest.ts';
+import type { FaultExperiment } from '../../core/verdict/cause.ts';
+import { isSameBug } from '../../diagnosis/bugs/identity.ts';
+import type { Occurrence } from './bugs/occurrences.ts';
 
 export interface SaverOptions {
   /** The campaign's directory. */
@@ -32,6 +35,12 @@ export interface SaverOptions {
   readonly pool: Pick<RunPool, 'save' | 'confirm' | 'experiments'>;
   /** Once its signal has aborted, no seed is simulated again for a milder example or for a stack. */
   readonly timeLimit: TimeLimit;
+}
+
+/** The shortest failing run of an experiment, whose violation is another than that of the whole run. */
+export interface ShortestRun {
+  readonly cut: RunCut;
+  readonly experiment: FaultExperiment;
 }
 
 type KnownRun = Pick<Digest, 'firstRun'> & Pick<Confirmation, 'saved'>;
@@ -112,7 +121,7 @@ export class FailureSaver implements AsyncDisposable {
 
   /** Waits for all saves, and saves the examples that are missing. Then it makes the example of the first bug the latest run. */
   async finished(): Promise<void> {
-    const { each, store, bugs, groups, timeLimit } = this.#options;
+    const { each, timeLimit } = this.#options;
     await Promise.all(this.#saving);
     if (each === 0) return;
     await this.#saveMildest((group, plan) => {
@@ -120,11 +129,40 @@ export class FailureSaver implements AsyncDisposable {
       const isAffordable = each > 1 || getNodeKind(plan) !== 'program';
       return lacksExample(group) || (isAffordable && !timeLimit.signal.aborted);
     });
-    await this.#journal.flush();
-    const latest = findLatest(bugs) ?? groups.findSmallestSavedFailure();
-    // A run from before a resume may have been deleted.
-    if (latest !== undefined && existsSync(latest))
-      await pointLatestAt(store, latest).catch(() => undefined);
+    await this.#publish();
+  }
+
+  /**
+   * Saves the shortest failing run of an experiment, which becomes the example of its bug. Resolves with
+   * whether that run has shown the bug again.
+   */
+  async saveShortest(
+    { line, bug, bugNumber }: Occurrence,
+    { cut, experiment }: ShortestRun,
+  ): Promise<boolean> {
+    const { pool, bugs } = this.#options;
+    const { shownAs, ...own } = experiment;
+    const saved = await pool.save(
+      { ...this.#planFor(line), cut },
+      { ...this.#target, isDraft: true },
+    );
+    this.problems.push(...saved.problems.map((problem) => `seed ${line.seed}: ${problem}`));
+    const shown = saved.secondRun === undefined ? [] : listDigestBugs(saved.secondRun);
+    const at =
+      saved.whole?.bugs.findIndex((each) => each.summary === shownAs && isSameBug(each, bug)) ?? -1;
+    const { title, reason } = shown[at] ?? {};
+    if (saved.path === null || title === undefined || reason === undefined) return false;
+    const shortened = { wholeNumber: bugNumber, bugNumber: at + 1, title, reason };
+    this.#journal.append({
+      combination: line.combination,
+      seed: line.seed,
+      path: saved.path,
+      shortened,
+    });
+    bugs.markShortened(line, shortened, saved.path);
+    await this.report(line, saved.path, [{ bugNumber: at + 1, experiment: own }]);
+    await this.#publish();
+    return true;
   }
 
   /** Adds experiments to a saved run, and writes its reports. */
@@ -132,10 +170,11 @@ export class FailureSaver implements AsyncDisposable {
     line: ResultLine,
     path: string,
     experiments: readonly BugExperiment[],
+    needsStacks = true,
   ): Promise<void> {
     const { pool, timeLimit } = this.#options;
     this.#drafts.delete(path);
-    const annotation = { path, experiments, readsStacks: !timeLimit.signal.aborted };
+    const annotation = { path, experiments, readsStacks: needsStacks && !timeLimit.signal.aborted };
     const unwritten = (await pool.experiments?.annotate(this.#planFor(line), annotation)) ?? [];
     this.problems.push(...unwritten.map((problem) => `seed ${line.seed}: ${problem}`));
   }
@@ -147,6 +186,16 @@ export class FailureSaver implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#journal[Symbol.asyncDispose]();
+  }
+
+  /** Writes the list of saved runs, and makes the example of the first bug the latest run. */
+  async #publish(): Promise<void> {
+    const { store, bugs, groups } = this.#options;
+    await this.#journal.flush();
+    const latest = findLatest(bugs) ?? groups.findSmallestSavedFailure();
+    // A run from before a resume may have been deleted.
+    if (latest !== undefined && existsSync(latest))
+      await pointLatestAt(store, latest).catch(() => undefined);
   }
 
   async #save(line: ResultLine, plan: Plan, confirmed?: SaveResult): Promise<void> {

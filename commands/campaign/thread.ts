@@ -1,5 +1,5 @@
 import type { Json } from '../../core/json.ts';
-import type { Plan, Run } from '../../core/run/run.ts';
+import type { Plan, Run, RunCut } from '../../core/run/run.ts';
 import { classifyFailure } from '../../diagnosis/failure-kind.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { type Digest, createDigest } from './digest.ts';
@@ -8,7 +8,7 @@ import { repeatFailure, retractFailure, simulateToDigest } from './simulate-to-d
 import type { BugExperiment } from '../shared/experiment/save-experiment.ts';
 import { createActLog, simulateShortened } from '../shared/experiment/shortened-run.ts';
 import { maskPlan } from '../../plan/masked-settings.ts';
-import type { RunCut, ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
+import type { ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { Execution } from '../../runner/execution.ts';
 import { serveTasks } from '../shared/executor/serve-tasks.ts';
 
@@ -66,11 +66,12 @@ async function shorten(plan: Plan, cut: RunCut): Promise<ShortenedRun> {
 }
 
 /** Resolves with what could not be written. */
-async function annotateRun(plan: Plan, annotation: Annotation): Promise<readonly string[]> {
+async function annotateRun(whole: Plan, annotation: Annotation): Promise<readonly string[]> {
   const { openRun } = await import('../shared/runs/open-run.ts');
   const { saveExperiments } = await import('../shared/experiment/save-experiment.ts');
-  const parts = await loadParts(plan);
+  const parts = await loadParts(whole);
   const opened = await openRun('', annotation.path);
+  const plan = { ...whole, cut: opened.test.plan.cut };
   // The campaign's plan is trusted, and the saved one only names its system.
   const saved = { ...opened, test: { ...opened.test, plan: maskPlan(plan, parts.system) } };
   const seed = annotation.readsStacks ? { plan, parts } : undefined;
@@ -99,7 +100,7 @@ async function saveRun(plan: Plan, options: SaveOptions): Promise<SaveResult> {
   const { UnrepeatedFailure, prepareRerun } = await import('../shared/runs/second-run.ts');
   const rerun = firstRun && prepareRerun(firstRun);
   const acts = createActLog();
-  const world = createSimulatedWorld({ trace: rerun?.recorder, admitAct: acts.admitAct });
+  const world = createSimulatedWorld({ trace: rerun?.recorder, onAct: acts.onAct });
   const summarize = (run: Run): Digest => {
     const { checksum } = run.facts;
     const ended = { ...run, virtualNs: world.time.nowNs(), events: world.time.events() };

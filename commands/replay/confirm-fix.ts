@@ -30,7 +30,8 @@ export async function confirmFix(context: RateContext, repeater: Repeater): Prom
   const { before, needed, countsRepetitions } = rate;
   const isSimulated = worldTraits[source.plan.world].isDeterministic;
   const passed = repeater.runs.filter(
-    (run) => judgeAttempt(summarizeAttempt(run), followed).kind === 'passed',
+    (run) =>
+      run.plan.cut === undefined && judgeAttempt(summarizeAttempt(run), followed).kind === 'passed',
   );
   // Without a rate, a fix needs more runs than the default budget has, each of about a minute.
   if (!isSimulated && before?.source === 'run' && options.budget === undefined) {

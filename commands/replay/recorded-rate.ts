@@ -13,6 +13,7 @@ import type { MeasuredPlan } from '../shared/bugs/measured-plan.ts';
 import { createSeedPlanner, getPlanWorld, withSettings } from '../shared/bugs/seed-plan.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import type { Confirmation, RateSource } from '../shared/bugs/confirmation.ts';
+import { omitCut } from '../../runner/schedule/explicit-plan.ts';
 import type { ReplayChoices } from './options.ts';
 import { countEarlierSeeds } from './recurrence.ts';
 import { type FollowedBug, type ReplaySource, assertPlanTrusted } from './saved-source.ts';
@@ -142,7 +143,7 @@ function continueRepetitions({ source, repetitions }: RateContext): Runs {
 
 /** The listed operations end at the saved failure and fit only the timing of its run, so each seed draws new ones. */
 function varySavedSeed({ source, repetitions }: RateContext): Runs {
-  const base = source.seeded ?? source.plan;
+  const base = omitCut(source.seeded ?? source.plan);
   const planTurn = (turn: number): Plan => ({ ...base, seed: base.seed + repetitions + turn - 1 });
   return { countsRepetitions: true, preparePlans: () => Promise.resolve(planTurn) };
 }

@@ -205,6 +205,8 @@ async function openSeries(
 function isPass({ followed, plan }: ReplaySource, run: RunResult, isAnotherRun: boolean): boolean {
   if (followed === undefined) return run.valid === 'valid';
   const outcome = judgeRun(run, followed).kind;
+  // A shortened run lacks most of its faults, so without its failure it proves nothing either way.
+  if (run.plan.cut !== undefined && run.valid === 'unknown') return isAnotherRun;
   if (outcome !== 'inconclusive') return outcome === 'passed';
   const isHiddenInSimulator = run.valid === 'invalid' && worldTraits[plan.world].isDeterministic;
   return isAnotherRun && (followed.file !== undefined || isHiddenInSimulator);

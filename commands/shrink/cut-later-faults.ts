@@ -2,7 +2,7 @@
 // to the last needed fault, so it works where any other change makes the failure disappear.
 import type { FaultExperiment } from '../../core/verdict/cause.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { type RunCut, findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
+import { findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { saveExperiments } from '../shared/experiment/save-experiment.ts';
 import { simulateShortened } from '../shared/experiment/shortened-run.ts';
@@ -10,6 +10,7 @@ import type { SimulatingPool } from '../shared/attempts/simulating-pool.ts';
 import { maskPlan } from '../../plan/masked-settings.ts';
 import type { RunSearch } from './failed-run.ts';
 import { findSymptom, hasSameSymptom } from '../../diagnosis/evidence/symptom.ts';
+import type { RunCut } from '../../core/run/run.ts';
 
 export interface LaterFaultsCut {
   readonly experiment: FaultExperiment;
@@ -46,6 +47,7 @@ export async function cutLaterFaults(
     ? earlier
     : await findNeededAct({ bug: saved.bug, remembered: [], timeMs: plan.timeMs, run });
   if (experiment === undefined) return undefined;
+  if (plan.cut !== undefined) return { experiment };
   const acts = experiment.outcome === 'no-fault' ? 0 : experiment.act.number;
   if (isFinished) {
     await run({ maxActs: acts });

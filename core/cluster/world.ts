@@ -21,8 +21,6 @@ export interface VirtualTime {
   observe?(intervalMs: number, observer: () => void): () => void;
   /** @internal Every fault asks before it acts. */
   readonly admitAct?: AdmitAct;
-  /** @internal Ends the main phase at this time of the run's clock, and changes nothing before it. */
-  readonly workloadEndNs?: number | undefined;
   /** Advances time until the work is done. The work must await only timers of this clock. */
   run<Result>(work: () => Promise<Result>): Promise<Result>;
 }
@@ -77,6 +75,8 @@ export interface WorldOptions extends FaultNeeds {
   readonly seed?: number;
   /** The behavior of the simulated environment. Other worlds ignore it. */
   readonly conditions?: SimulatedEnvironment;
+  /** How many acts of faults the simulator admits. Default: all. */
+  readonly maxActs?: number | undefined;
   /** The time scale of the faults that are aimed at a simulated Go program. */
   readonly electionMs?: number | undefined;
   /**

@@ -113,6 +113,8 @@ export interface Plan {
   readonly failFast?: boolean;
   /** Whether the workload ends soon after a violation that nothing later can excuse. Default: false. */
   readonly stopsEarly?: boolean;
+  /** Present in a simulated run that an experiment has shortened. No flag can express it. */
+  readonly cut?: RunCut | undefined;
   /** Default: `safety`. */
   readonly mode?: Mode;
   /**
@@ -129,6 +131,14 @@ export interface Plan {
   /** @internal The requests and faults of a procedure that has no clients, if the plan fixes them. */
   readonly script?: ApiScript;
 }
+
+/** How a run of an experiment differs from its seed. */
+export type RunCut = Readonly<{
+  /** After this many acts, the faults do nothing more. */
+  maxActs: number;
+  /** When the workload ends and the final checks begin, on the run's clock. Default: as planned. */
+  workloadEndNs?: number | undefined;
+}>;
 
 /**
  * `safety`: faults may affect any node, no result may be wrong, and the cluster must recover after

@@ -3,8 +3,8 @@ import type { FaultClass } from '../../core/faults/fault-class.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { FaultAct } from '../../core/verdict/cause.ts';
 import type { RememberedBug } from '../bugs/matching.ts';
+import type { RunCut } from '../../core/run/run.ts';
 import {
-  type RunCut,
   type ShortenedRun,
   type ShortenedRunBug,
   findNeededAct,

@@ -8,14 +8,8 @@ import {
 import { isDoubt } from '../bugs/identity.ts';
 import { type RememberedBug, findRemembered, isFollowed } from '../bugs/matching.ts';
 import type { RunBug, ShownBug } from '../bugs/run-bugs.ts';
+import type { RunCut } from '../../core/run/run.ts';
 import { chooseLimit } from './bisect.ts';
-
-/** How a run of an experiment differs from its seed. */
-export interface RunCut {
-  readonly maxActs: number;
-  /** When the workload ends and the final checks begin, on the run's clock. Default: as planned. */
-  readonly workloadEndNs?: number | undefined;
-}
 
 /** All that the experiment needs to know of one run. It is plain JSON. */
 export interface ShortenedRun {

@@ -33,6 +33,11 @@ export function createLead(violation: LinkedViolation): Lead | undefined {
 
 /** Returns the result of an experiment as a clause. */
 export function summarizeExperiment(experiment: FaultExperiment): string {
+  const run = experiment.shownAs === undefined ? '' : 'in a shorter run with another violation, ';
+  return run + describeOutcome(experiment);
+}
+
+function describeOutcome(experiment: FaultExperiment): string {
   switch (experiment.outcome) {
     case 'no-fault': {
       const restart = ', after the final check has restarted its nodes';
@@ -61,9 +66,7 @@ function describeExperiment(
   experiment: FaultExperiment,
   { isQuoted, summary: own, link }: LinkedViolation,
 ): string[] {
-  const subject = isQuoted
-    ? ''
-    : `for another violation than the reported one (${shorten(own, 200)}), `;
+  const subject = isQuoted ? '' : `for the first violation (${shorten(own, 200)}), `;
   const summary = subject + summarizeExperiment(experiment);
   return [
     `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`,

@@ -51,7 +51,7 @@ export function listNotes(scene: Scene, links: Links, steps: readonly ExplainedS
     ...describeCauses(links),
     ...describeOddResponse(links.first.scene),
     ...describeVerdict(scene),
-    ...describeWeakerGuarantee(scene),
+    ...describeWeakerGuarantee(scene, links),
     ...describeStoredKey(links.first.scene),
     ...links.evidence.flatMap(describeUnacknowledgedWrite),
     ...links.evidence.flatMap(describeTrail),
@@ -70,7 +70,7 @@ export function listMainNotes(scene: Scene, links: Links): string[] {
     ...describeInvariant(scene),
     ...describeCauses(links),
     ...describeOddResponse(links.first.scene),
-    ...describeWeakerGuarantee(scene),
+    ...describeWeakerGuarantee(scene, links),
     ...describeFaultFreedom(scene),
     ...listAdvice(scene, links),
     ...describeStoredKey(links.first.scene),
@@ -236,6 +236,15 @@ function describeTrail({ loss }: LinkedViolation): string[] {
   return [`The value ${name} was written to ${places.join('; ')}${reached}.`];
 }
 
+function showsLossOrDivergence({ finding, loss, scene: { examples } }: LinkedViolation): boolean {
+  const { drops = [], fatalDamage = [] } = loss?.trail ?? {};
+  return (
+    finding?.kind === 'diverged-replicas' ||
+    drops.length + fatalDamage.length > 0 ||
+    examples.some(({ anomaly }) => anomaly === 'lost write' || anomaly === 'split brain')
+  );
+}
+
 /** What the headline leaves out for brevity. */
 function describeVerdict(scene: Scene): string[] {
   const { violation, examples } = scene;
@@ -253,8 +262,10 @@ function describeVerdict(scene: Scene): string[] {
   ].filter((note) => note !== false);
 }
 
-function describeWeakerGuarantee(scene: Scene): string[] {
+function describeWeakerGuarantee(scene: Scene, { evidence, others }: Links): string[] {
   const { weakerGuarantee } = getDetails(scene);
+  // The history alone may look like a lag, while the other records show that more has gone wrong.
+  if ([...evidence, ...others].some(showsLossOrDivergence)) return [];
   return isString(weakerGuarantee) ? [`A weaker guarantee allows this: ${weakerGuarantee}`] : [];
 }
 

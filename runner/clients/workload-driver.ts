@@ -46,7 +46,7 @@ export function createWorkloadDriver(
   const { plan } = test;
   let resumedUntilNs: number | undefined;
   let resumptions = 0;
-  const cutNs = test.world.time?.workloadEndNs ?? Infinity;
+  const cutNs = plan.cut?.workloadEndNs ?? Infinity;
   const endNs = (): number => resumedUntilNs ?? Math.min(cutNs, findMainEndNs(test, faults));
   const isRealTime = getNodeKind(test.plan) === 'real';
   const listed = listPlanned(plan);

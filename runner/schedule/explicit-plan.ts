@@ -17,7 +17,8 @@ export interface Repetition {
  * the others unchanged. The final reads are not listed, because they depend on the run.
  */
 export function createExplicitPlan(run: RecordedRun, moving: MovingFaults = 'aimed'): Repetition {
-  const { plan, mainEndNs } = run;
+  const { mainEndNs } = run;
+  const plan = omitCut(run.plan);
   const { main, finalRestart } = readRunFaults(run, moving);
   const { faults, losses } = createSchedule(main);
   const sent = listSentOperations(run);
@@ -39,7 +40,8 @@ export function createExplicitPlan(run: RecordedRun, moving: MovingFaults = 'aim
  * the run sent. It is for a run with too many to list.
  */
 export function createGeneratedPlan(run: RecordedRun): Repetition {
-  const { plan, mainEndNs } = run;
+  const { mainEndNs } = run;
+  const plan = omitCut(run.plan);
   const { main, finalRestart } = readRunFaults(run, 'aimed');
   const { faults, losses } = createSchedule(main);
   const clientLeader = findClientLeader(plan);
@@ -93,4 +95,9 @@ function toPlannedOperation(
 ): PlannedOperation {
   const worker = process % concurrency;
   return { atNs: timeNs, worker, op, ...(key === undefined ? {} : { key }), value };
+}
+
+/** A cut counts the acts of one seed's faults, and means nothing for other faults or another seed. */
+export function omitCut({ cut: _, ...plan }: Plan): Plan {
+  return plan;
 }

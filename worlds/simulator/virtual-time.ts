@@ -17,6 +17,8 @@ export interface Simulation extends VirtualTime {
   /** An optional observer of everything that happens. */
   readonly trace: Trace | undefined;
   readonly admitAct: AdmitAct;
+  /** Admits only this many further acts of faults. */
+  limitActs(count: number): void;
   /** See `SimulationOptions`. */
   readonly isUnoptimized: boolean;
   /** Runs the action after the delay. */
@@ -39,10 +41,10 @@ export interface Simulation extends VirtualTime {
   use(resource: Disposable): void;
 }
 
-export interface SimulationOptions extends Pick<VirtualTime, 'workloadEndNs'> {
+export interface SimulationOptions {
   readonly trace?: Trace | undefined;
-  /** Decides whether a fault may act at a time of the simulation. Default: always. */
-  readonly admitAct?: ((act: ProposedAct, timeNs: number) => boolean) | undefined;
+  /** Called when a fault acts, with the time of the simulation. */
+  readonly onAct?: ((act: ProposedAct, timeNs: number) => void) | undefined;
   /**
    * Drains promises after quiet events too, and copies immutable messages too. The run is slower and
    * must be identical; otherwise an event is wrongly marked as quiet, or a message is mutated.
@@ -62,8 +64,7 @@ const maxPendingEvents = 1_000_000;
 /** Creates a deterministic discrete-event simulation with a virtual clock. */
 export function createSimulation({
   trace,
-  admitAct = () => true,
-  workloadEndNs,
+  onAct,
   isUnoptimized = false,
 }: SimulationOptions = {}): Simulation {
   const queue = createEventQueue();
@@ -116,8 +117,7 @@ export function createSimulation({
     events: () => events,
     observe: (intervalMs, act) => observers.add(nowNs, intervalMs * 1e6, act),
     trace,
-    admitAct: (act) => admitAct(act, nowNs),
-    workloadEndNs,
+    ...createActGate((act) => onAct?.(act, nowNs)),
     isUnoptimized,
     after,
     timer,
@@ -195,4 +195,21 @@ function runSteps(step: () => boolean): Promise<void> {
     };
     setImmediate(scheduleBatch);
   });
+}
+
+function createActGate(
+  onAct: (act: ProposedAct) => void,
+): Pick<Simulation, 'admitAct' | 'limitActs'> {
+  let actsLeft = Infinity;
+  return {
+    admitAct(act) {
+      if (actsLeft <= 0) return false;
+      actsLeft--;
+      onAct(act);
+      return true;
+    },
+    limitActs(count) {
+      actsLeft = count;
+    },
+  };
 }

@@ -50,6 +50,7 @@ export function createSimulatedWorld(
     getCodeCoverage: () => code.getCoverage(),
     unavailable: () => Promise.resolve(null),
     start(wanted) {
+      time.limitActs(wanted.maxActs ?? Infinity);
       return wanted.system.launch.isUserProgram
         ? startLinuxCluster(time, createGuests(wanted, code), wanted)
         : start(time, reached, wanted, onThrow);

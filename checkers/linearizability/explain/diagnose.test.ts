@@ -257,14 +257,14 @@ describe('a failure', () => {
     });
   });
 
-  it('is the headline if it lost a write, although many keys had stale reads before', async () => {
+  it('is named in the headline if it lost a write, although many keys had stale reads before', async () => {
     const stale = Array.from(
       { length: 12 },
       (_, at) => `k${at}: n1 write 1; k${at}: n2 read null; k${at}: n2 final 1`,
     );
     const script = `${stale.join('; ')}; z: n1 write 1; z: n1 final null; z: n2 final null`;
-    expect((await check('register', script)).summary).toContain(
-      'not linearizable: key z: lost write',
+    expect((await check('register', script)).summary).toMatch(
+      /^not linearizable: key k0: stale read .*; later, key z: lost write$/u,
     );
   });
 
@@ -275,13 +275,13 @@ describe('a failure', () => {
     expect(summary).toContain('lost write: read → 1 on n2 began at event 8,');
   });
 
-  it('is the headline if its anomaly is the most severe, and the earliest of those', async () => {
+  it('is the headline if it is the earliest, whatever its anomaly', async () => {
     const stale = 'a: n1 write 1; a: n2 read null; a: n1 read 1';
     const lose = (key: string): string => `${key}: n2 read null; ${key}: n1 read null`;
     const script = `${stale}; b: n1 write 1; c: n1 write 1; ${lose('c')}; ${lose('b')}`;
     const { summary, failures } = await check('register', script);
-    expect(failures.map(({ key }) => key)).toEqual(['c', 'b', 'a']);
-    expect(summary).toMatch(/^not linearizable: key c: lost write: /u);
+    expect(failures.map(({ key }) => key)).toEqual(['a', 'c', 'b']);
+    expect(summary).toMatch(/^not linearizable: key a: stale read .*; later, key c: lost write$/u);
   });
 });
 

@@ -6,11 +6,18 @@ import { formatIdentity } from '../../../diagnosis/bugs/identity.ts';
 import { covers, findRemembered, isCertain, isKnown } from '../../../diagnosis/bugs/matching.ts';
 import { listDigestBugs } from '../digest.ts';
 import type { ResultLine } from '../result-line.ts';
+import type { RunId } from '../run-order.ts';
 import { chooseAvoidedClasses } from './avoid-known.ts';
 import type { DigestBug } from './digest-bugs.ts';
 import { assessKnownBugs } from './known-runs.ts';
 import type { CampaignScope } from './scopes.ts';
-import { type Occurrence, byMildness, byQuality, listOccurrences } from './occurrences.ts';
+import {
+  type Occurrence,
+  type ShortenedExample,
+  byMildness,
+  byQuality,
+  listOccurrences,
+} from './occurrences.ts';
 import { addVariety } from './varieties.ts';
 import { type RegressionLine, formatTestKey } from './regressions.ts';
 
@@ -66,6 +73,7 @@ export class BugTally {
   readonly #groups = new Map<string, GroupState>();
   /** For a run of a regression test, the file of that test. */
   readonly #testOf = new WeakMap<ResultLine, BugFile | undefined>();
+  readonly #shortened = new Map<string, readonly [ShortenedExample, path: string]>();
   readonly #seen = new Set<string>();
 
   constructor(scopes: readonly CampaignScope[]) {
@@ -119,6 +127,10 @@ export class BugTally {
       group.saved.push([occurrence, path]);
   }
 
+  markShortened(run: RunId, example: ShortenedExample, path: string): void {
+    this.#shortened.set(formatPlace(run, example.wholeNumber), [example, path]);
+  }
+
   hasOnlyKnownBugs(line: ResultLine): boolean {
     return assessKnownBugs(line, this.#getScope(line).remembered).kind === 'known-bugs';
   }
@@ -168,9 +180,18 @@ export class BugTally {
     return [...this.#groups.values()]
       .map((group) => ({
         ...group,
-        saved: group.saved.toSorted(([one], [other]) => byMildness(one, other)),
+        saved: group.saved
+          .toSorted(([one], [other]) => byMildness(one, other))
+          .flatMap((saved) => [...this.#findShortened(saved[0]), saved]),
       }))
       .sort((one, other) => byMildness(one.mildest, other.mildest));
+  }
+
+  #findShortened(whole: Occurrence): BugGroup['saved'] {
+    const found = this.#shortened.get(formatPlace(whole.line, whole.bugNumber));
+    if (found === undefined || whole.command !== undefined) return [];
+    const [{ wholeNumber: _, bugNumber, ...shown }, path] = found;
+    return [[{ ...whole, bugNumber, bug: { ...whole.bug, ...shown } }, path]];
   }
 
   #addOccurrences(line: ResultLine, command: string | undefined): Map<GroupState, Occurrence> {
@@ -243,6 +264,10 @@ function createGroup(
     chosen: [],
     saved: [],
   };
+}
+
+function formatPlace({ combination, seed }: RunId, bugNumber: number): string {
+  return `${combination} ${seed} ${bugNumber}`;
 }
 
 function increment(counts: Map<number, number>, combination: number): void {

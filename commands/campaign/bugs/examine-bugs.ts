@@ -1,12 +1,13 @@
 // Runs the experiment of `diagnosis/experiment/` on the example of each new bug, after the last seed.
 //
-// The result is kept in the saved run, from which every summary reads it. The example of merged shards is
+// The result is kept in the saved run, from which every summary reads it. It is true of the shortest failing
+// run, so that becomes the example if it shows another violation than the whole one. The example of merged shards is
 // the example of one shard, and the experiment is deterministic, so they say the same as one machine,
 // unless it has run out of time.
 import { forEachConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';
 import { intersectClasses } from '../../../core/faults/fault-class.ts';
 import type { Cause } from '../../../core/verdict/cause.ts';
-import { isDoubt } from '../../../diagnosis/bugs/identity.ts';
+import { isDoubt, isSameBug } from '../../../diagnosis/bugs/identity.ts';
 import { listBugs } from '../../../diagnosis/bugs/run-bugs.ts';
 import { findNeededAct } from '../../../diagnosis/experiment/shortened-runs.ts';
 import type { BugSummary } from '../../../core/run/bug-summary.ts';
@@ -19,6 +20,7 @@ import type { ExperimentPool } from '../pool.ts';
 import type { BugGroup, BugTally } from './bug-tally.ts';
 import { readResults } from '../../shared/readers/read-results.ts';
 import { readTest } from '../../shared/readers/read-test.ts';
+import type { RunCut } from '../../../core/run/run.ts';
 
 /** A team does not work on more new bugs at once, and each costs about eight runs. */
 const maxExaminedBugs = 10;
@@ -30,7 +32,7 @@ export interface Examination {
   readonly bugs: BugTally;
   readonly planners: readonly Planner[];
   readonly pool: ExperimentPool;
-  readonly saver: Pick<FailureSaver, 'wholeRuns' | 'report'>;
+  readonly saver: Pick<FailureSaver, 'wholeRuns' | 'report' | 'saveShortest'>;
   readonly workers: number;
   /** Once it has aborted, no further run begins, and each experiment keeps what it has shown. */
   readonly signal: AbortSignal;
@@ -40,11 +42,16 @@ export interface Examination {
   readonly onRun: (progress: Readonly<Record<'done' | 'total' | 'runs', number>>) => void;
 }
 
+interface Examined extends BugExperiment {
+  /** Whether a shorter run is now the example of the bug. */
+  readonly isReplaced: boolean;
+}
+
 export async function examineBugs(examination: Examination): Promise<void> {
   const { bugs, planners, pool, saver, workers, signal, hasTime, onRun } = examination;
   const groups = bugs.listGroups().filter(isExaminable).slice(0, maxExaminedBugs);
   const progress = { done: 0, total: groups.length, runs: 0 };
-  const examine = async ({ saved: [example], scope }: BugGroup): Promise<BugExperiment[]> => {
+  const examine = async ({ saved: [example], scope }: BugGroup): Promise<Examined[]> => {
     if (example === undefined) return [];
     const [{ bug, bugNumber, line }, path] = example;
     const cause = await readCause(path, bugNumber);
@@ -53,6 +60,8 @@ export async function examineBugs(examination: Examination): Promise<void> {
     if (cause === undefined || outcome !== 'unfinished' || cause.reproduction) return [];
     const plan = (planners[line.combination] as Planner).planFor(line.seed);
     const endMs = performance.now() + maxExperimentMs;
+    /** The runs that have shown a bug with this identity, by their number of acts. */
+    const cuts = new Map<number, RunCut>();
     const experiment = await findNeededAct({
       bug,
       remembered: scope.remembered,
@@ -61,22 +70,37 @@ export async function examineBugs(examination: Examination): Promise<void> {
       async run(cut) {
         if (signal.aborted || !hasTime() || performance.now() > endMs) return undefined;
         onRun({ ...progress, runs: progress.runs++ });
-        return pool.shorten(plan, cut);
+        const run = await pool.shorten(plan, cut);
+        if (run?.bugs.some((each) => isSameBug(each, bug)) === true) cuts.set(cut.maxActs, cut);
+        return run;
       },
     });
-    return experiment === undefined ? [] : [{ bugNumber, experiment }];
+    if (experiment === undefined) return [];
+    const cut = cuts.get(experiment.outcome === 'no-fault' ? 0 : experiment.act.number);
+    const isDifferent = experiment.shownAs !== undefined && experiment.outcome !== 'unfinished';
+    const isReplaced =
+      isDifferent &&
+      cut !== undefined &&
+      !signal.aborted &&
+      (await saver.saveShortest(example[0], { cut, experiment }));
+    return [{ bugNumber, experiment, isReplaced }];
   };
   // Two bugs of one run would both rewrite its results.
   const byRun = Map.groupBy(groups, ({ saved }) => saved[0]?.[1]);
   await forEachConcurrent(byRun.values(), { workers, signal }, async (ofRun) => {
-    const experiments: BugExperiment[] = [];
+    const experiments: Examined[] = [];
     for (const group of ofRun) {
       experiments.push(...(await examine(group)));
       progress.done++;
     }
     const example = ofRun[0]?.saved[0];
     if (example !== undefined && experiments.length > 0)
-      await saver.report(example[0].line, example[1], experiments);
+      await saver.report(
+        example[0].line,
+        example[1],
+        experiments,
+        experiments.some(({ isReplaced }) => !isReplaced),
+      );
   });
 }
 

@@ -11,6 +11,13 @@ export interface Occurrence {
   readonly command?: string | undefined;
 }
 
+/** How a bug of a run shows in the shortest failing run of its experiment. */
+export interface ShortenedExample extends Pick<DigestBug, 'title' | 'reason'> {
+  /** The place of the bug in the whole run. */
+  readonly wholeNumber: number;
+  readonly bugNumber: number;
+}
+
 export function listOccurrences(line: ResultLine, command?: string): Occurrence[] {
   return listDigestBugsAndDoubts(line).map((bug, at) => ({
     bug,

@@ -1,6 +1,6 @@
 // A worker thread that simulates the runs of a search, and saves nothing.
-import type { Plan } from '../../../core/run/run.ts';
-import type { RunCut, ShortenedRun } from '../../../diagnosis/experiment/shortened-runs.ts';
+import type { Plan, RunCut } from '../../../core/run/run.ts';
+import type { ShortenedRun } from '../../../diagnosis/experiment/shortened-runs.ts';
 import { type Parts, loadParts } from '../../../plan/registry/parts.ts';
 import { simulate } from '../evaluate/simulate.ts';
 import { serveTasks } from '../executor/serve-tasks.ts';

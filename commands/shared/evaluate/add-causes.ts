@@ -7,6 +7,9 @@ import { findCauses } from '../../../diagnosis/causes.ts';
 import type { Execution } from '../../../runner/execution.ts';
 import { readLabelNs } from '../../../runner/logs/line-times.ts';
 import { getNemeses } from '../../../plan/registry/parts.ts';
+import type { History } from '../../../core/history/history.ts';
+import { findCounterexample, formatViolationId } from '../../../diagnosis/evidence/witness.ts';
+import { listBugs } from '../../../diagnosis/bugs/run-bugs.ts';
 
 interface CauseContext {
   readonly plan: Plan;
@@ -41,5 +44,15 @@ export function addCauses(
     return labelNs === undefined || areLogsSaved ? labelNs : labelNs - originNs;
   });
   const exposure = { sinceNs: findExposure(records), ...(logLines.length > 0 && { logLines }) };
-  return { ...results, ...(causes && { causes }), exposure };
+  return leadWithFirstBug({ ...results, ...(causes && { causes }), exposure }, history);
+}
+
+/** A verdict may quote what is only a consequence. The headline then begins with the violation that a campaign lists. */
+function leadWithFirstBug(results: Results, history: History): Results {
+  const quoted = findCounterexample({ history, results })?.violation;
+  const violations = listBugs(results).flatMap(({ cause }) => cause?.violation ?? []);
+  const [first] = violations;
+  if (quoted === undefined || first === undefined) return results;
+  const isBug = violations.some(({ id }) => id === formatViolationId(0, quoted));
+  return isBug ? results : { ...results, reason: `${first.summary}; later, ${results.reason}` };
 }

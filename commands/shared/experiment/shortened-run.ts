@@ -5,7 +5,7 @@ import {
   isActiveWithin,
   listFaultSpans,
 } from '../../../core/faults/fault-spans.ts';
-import type { Plan, Results } from '../../../core/run/run.ts';
+import type { Plan, Results, RunCut } from '../../../core/run/run.ts';
 import type { TimedEvent } from '../../../core/run/timeline.ts';
 import { maskData } from '../../../core/secrets/mask.ts';
 import { type FaultAct, isStorageLink } from '../../../core/verdict/cause.ts';
@@ -13,7 +13,6 @@ import { summarizeAttempt } from '../../../diagnosis/bugs/attempts.ts';
 import { isWrongResult } from '../../../diagnosis/bugs/identity.ts';
 import { listBugs, listEarlierFaults, toShownBug } from '../../../diagnosis/bugs/run-bugs.ts';
 import type {
-  RunCut,
   ShortenedRun,
   ShortenedRunBug,
 } from '../../../diagnosis/experiment/shortened-runs.ts';
@@ -42,18 +41,14 @@ interface FinishedRun {
 /** Follows the faults of one simulated run. */
 export interface ActLog {
   /** See `SimulationOptions`. */
-  readonly admitAct: (act: ProposedAct, timeNs: number) => boolean;
+  readonly onAct: (act: ProposedAct, timeNs: number) => void;
   describe(plan: Plan, run: FinishedRun): ShortenedRun;
 }
 
-export function createActLog(maxActs = Infinity): ActLog {
+export function createActLog(): ActLog {
   const admitted: TimedAct[] = [];
   return {
-    admitAct(act, timeNs) {
-      if (admitted.length >= maxActs) return false;
-      admitted.push({ ...act, timeNs });
-      return true;
-    },
+    onAct: (act, timeNs) => void admitted.push({ ...act, timeNs }),
     describe(plan, run) {
       const spans = listFaultSpans(run.execution.history);
       return maskData({
@@ -68,12 +63,11 @@ export function createActLog(maxActs = Infinity): ActLog {
 /** Everything else stays as it is: a fault lasts for its time, and the final checks restart the nodes. */
 export async function simulateShortened(
   plan: Plan,
-  { maxActs, workloadEndNs }: RunCut,
+  cut: RunCut,
   parts?: Parts,
 ): Promise<ShortenedSimulation> {
-  const log = createActLog(maxActs);
-  const options = { ...(parts && { parts }), admitAct: log.admitAct, workloadEndNs };
-  const simulated = await simulate(plan, options);
+  const log = createActLog();
+  const simulated = await simulate({ ...plan, cut }, { ...(parts && { parts }), onAct: log.onAct });
   return { run: log.describe(plan, simulated), simulated };
 }
 

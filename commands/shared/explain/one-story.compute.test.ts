@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan, Run } from '../../../core/run/run.ts';
 import { tries } from '../../../core/testing/tries.ts';
-import { findCounterexample } from '../../../diagnosis/evidence/witness.ts';
+import { findCounterexample, formatViolationId } from '../../../diagnosis/evidence/witness.ts';
 import { findEvidenceRegions } from '../../../reports/operations/evidence-regions.ts';
 import { bundledSystems } from '../../../systems/index.ts';
 import { workloads } from '../../../plan/registry/workloads.ts';
@@ -12,6 +12,7 @@ import {
   planWorkload,
   simulatedWorkloads,
 } from '../../testing/workload-systems.ts';
+import { listBugs } from '../../../diagnosis/bugs/run-bugs.ts';
 import { explainRun } from './explain-run.ts';
 import { expectFaithful } from './testing/expect-faithful.ts';
 
@@ -74,9 +75,11 @@ async function findInvalidRuns(planner: Planner, count: number): Promise<Run[]> 
 }
 
 async function expectOneStory(run: Run): Promise<void> {
-  const { witness } = findCounterexample(run)!;
+  const { witness, violation } = findCounterexample(run)!;
   const explanation = (await explainRun(run))!;
   expectFaithful(explanation, [...run.history.events()]);
+  // A campaign lists this violation.
+  expect(listBugs(run.results)[0]?.cause?.violation.id).toBe(formatViolationId(0, violation));
   expect(witness.operations.length === 0).toBe(witness.checker === 'invariants');
   expect(explanation.steps.length).toBeGreaterThan(1);
   if (witness.key !== null) {

@@ -289,7 +289,7 @@ async function saveResults(
 }
 
 /**
- * An explicit list of operations cannot be expressed in flags, so such a run is reproduced by
+ * Neither a list of operations nor a cut can be expressed in flags, so such a run is reproduced by
  * `replay`.
  */
 function formatReproduceCommand(
@@ -297,7 +297,7 @@ function formatReproduceCommand(
   { path }: RunDirectory,
 ): string {
   const command =
-    plan.operations === undefined
+    (plan.operations ?? plan.cut) === undefined
       ? formatRunCommand(plan, parts.system)
       : `dtest replay ${shellQuote(path)}`;
   const flags = Object.entries(world.flags ?? {});

@@ -1,38 +1,22 @@
-not linearizable: key 7: lost write: read → null on n1 began at 60.0000 s, but write 55 on n1 had been acknowledged 59 s before
+not linearizable: key 8: stale read or lost write on n1: read → null began at 2.0100 s, but write 56 on n1 had been acknowledged 906 ms before; later, key 7: lost write
 
-For another violation than the reported one (key 8: stale read or lost write on n1: read → null
-began at 2.0100 s, but write 56 on n1 had been acknowledged 906 ms before), the fault that triggers
-the failure came at 1.500 s: power cut on n1, by the power:one fault.
+The fault that triggers the failure came at 1.500 s: power cut on n1, by the power:one fault.
 dtest has repeated the seed with fewer faults, in 2 runs: the seed fails if the faults end after
 this one, and does not if they end before it. No fault came before it.
 
-   1.  1.0000 s  process 0: write 55 on n1, ok after 4 ms; lost
-   2.  1.1000 s  process 0: write 56 of key 8 on n1, ok after 4 ms
-   3.  1.5000 s  n1 lost power; restarted at 1.700 s; this destroyed bytes that held the value 56;
-                 this fault triggers the failure
-                 - /data/log has 0 bytes instead of 8, and lost this from offset 0 on: 7=55 8=56
-                 - no sync of /data/log came between the write of 56 at 1.101 s and the power loss
-                 - no sync of /data/log came between the write of 55 at 1.001 s and the power loss
-                 - the last calls of n1 on the damaged files: (a new process starts); wrote to
-                   /data/log
-✗  4.  2.0100 s  process 2: read → null of key 8 on n1 (restarted at 1.700 s), ok after 4 ms;
-                 cannot be linearized
-   5.  2.0140 s  the first thing that is known to be wrong: key 8: stale read or lost write on n1:
-                 read → null began at 2.0100 s, but write 56 on n1 had been acknowledged 906 ms
-                 before
-✗  6. 60.0000 s  process 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms;
-                 cannot be linearized
-   7. 61.0000 s  process 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms; also misses the
-                 write
-   8. 61.0000 s  the last read of the key on each node: read → null on n1
+   1. 1.1000 s  process 0: write 56 on n1, ok after 4 ms
+   2. 1.5000 s  n1 lost power; restarted at 1.700 s; this destroyed bytes that held the value 56;
+                this fault triggers the failure
+                - /data/log has 0 bytes instead of 8, and lost this from offset 0 on: 7=55 8=56
+                - no sync of /data/log came between the write of 56 at 1.101 s and the power loss
+                - the last calls of n1 on the damaged files: (a new process starts); wrote to
+                  /data/log
+✗  3. 2.0100 s  process 2: read → null on n1 (restarted at 1.700 s), ok after 4 ms;
+                cannot be linearized
 
-An earlier violation occurred after a power loss dropped unsynced bytes of /data/log.
-The reported violation occurred after a power loss dropped unsynced bytes of /data/log.
-Evidence: the write was still missing at 61.0040 s, in the last read through every node that served
-one.
-At least 2 keys have a violation, including key 7, key 8.
+The violation occurred after a power loss dropped unsynced bytes of /data/log.
+At least 2 keys have a violation, including key 8, key 7.
 The value 56 was written to /data/log on n1.
-The value 55 was written to /data/log on n1.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/log
 cause  lost write, after a power loss dropped unsynced bytes of /data/log

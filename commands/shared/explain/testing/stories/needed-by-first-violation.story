@@ -1,8 +1,8 @@
 n1 exited with code 1
 
-For another violation than the reported one (key 7: stale read or lost write on n1: read → null
-began at 2.0000 s, but write 55 on n1 had been acknowledged 996 ms before), the seed also fails
-without any fault, after the final check has restarted its nodes.
+For the first violation (key 7: stale read or lost write on n1: read → null began at 2.0000 s, but
+write 55 on n1 had been acknowledged 996 ms before), the seed also fails without any fault, after
+the final check has restarted its nodes.
 dtest has repeated the seed with fewer faults, in 2 runs.
 
    1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms

@@ -1,6 +1,7 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 3.0000 s, but write 55 on n1 had been acknowledged 2 s before
 
-The fault that triggers the failure came at 0.200 s: n1 killed, by the kill:one fault.
+In a shorter run with another violation, the fault that triggers the failure came at 0.200 s: n1
+killed, by the kill:one fault.
 dtest has repeated the seed with fewer faults, in 3 runs: the seed fails if the faults end after
 this one, and does not if they end before it. No fault came before it.
 In the saved run, which the steps show, the records trace the violation to a later fault, at

@@ -1,6 +1,6 @@
 not linearizable: key 7: stale read on n2: read → 54 began at 2.0010 s, but write 55 on n1 had been acknowledged 997 ms before
 
-The seed also fails without any fault.
+In a shorter run with another violation, the seed also fails without any fault.
 dtest has repeated the seed with fewer faults, in 2 runs.
 
    1. 0.5000 s  process 0: write 54 on n1, ok after 4 ms

@@ -8,8 +8,8 @@ n1 exited with code 1
                   /data/log
 ✗  3. 7.0000 s  process 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms;
                 cannot be linearized
-   4. 7.0040 s  the replayed bug shows: not linearizable: key 7: lost write: read → null on n1 began
-                at 7.0000 s, but write 55 on n1 had been acknowledged 6 s before
+   4. 7.0040 s  the replayed bug shows: key 7: lost write: read → null on n1 began at 7.0000 s, but
+                write 55 on n1 had been acknowledged 6 s before
    5. 8.0000 s  process 1: read → null on n1 (restarted at 1.700 s), ok after 4 ms; also misses the
                 write
 ✗  6. 9.0000 s  n1 exited with code 1. Its log:
@@ -20,8 +20,8 @@ The reported violation occurred after one or more faults.
 The value 55 was written to /data/log on n1.
 If the system exits like this by design, declare it with `expectedExits` in the system file, or with
 --expected-exit.
-Also invalid: linearizable: key 3: stale read on n1: read → 1 began at 0.3000 s, but write 2 on n1
-had been acknowledged 96 ms before
+Also invalid: linearizable: not linearizable: key 3: stale read on n1: read → 1 began at 0.3000 s,
+but write 2 on n1 had been acknowledged 96 ms before; later, key 7: lost write
 
 cause  stale read, before any fault
 cause  lost write, after a power loss dropped the unsynced file /data/log
