@@ -21,6 +21,8 @@ import {
 import { messageSection, operationSection } from './page/stage-sections.ts';
 import { formatShrinkCommand } from './caveats.ts';
 import { formatDebugCommand } from './debug-command.ts';
+import { markResult } from './verdict-marks.ts';
+import { getExplanation } from './explanation/explain.ts';
 
 /** Renders `report.html`: a self-contained page with evidence and interactive charts. */
 export const html: Reporter = {
@@ -34,7 +36,9 @@ export const html: Reporter = {
 
 async function reportPage(run: Run): Promise<string> {
   const operations = operationBlock(run);
-  const messages = await buildMessageBlock(run);
+  // The requests of a reproduction are those of another run, so no moment of this one shows them.
+  const isReproduced = getExplanation(run)?.reproduction !== undefined;
+  const messages = isReproduced ? null : await buildMessageBlock(run);
   const sections: PageSection[] = [
     ['verdict', 'Verdict', verdictSection(run)],
     ['explanation', 'What happened', renderExplanationSection(run, formatShrinkCommand(run))],
@@ -48,7 +52,7 @@ async function reportPage(run: Run): Promise<string> {
     ['checkers', 'Checkers', checkerSection(run)],
     ['plan', 'Plan', planSection(run)],
   ];
-  const title = `${run.results.valid}: ${shorten(run.name, 80)}`;
+  const title = `${markResult(run.results).text.slice(2)}: ${shorten(run.name, 80)}`;
   const charts = buildRunCharts(run);
   return renderPage({ title, sections, source: run.path }, { charts, operations, messages });
 }

@@ -58,12 +58,14 @@ export interface RunDocumentOptions {
   /** What the command has to add, such as the rate of a replay. */
   readonly additions?: readonly Block[];
   readonly next?: NextStep | undefined;
+  /** False while the reports are being written. Default: true. */
+  readonly hasReports?: boolean;
 }
 
 /** Creates the document of a run, which ends with the command that reproduces it. */
 export function createRunDocument(
   saved: Run,
-  { outcome, additions = [], next }: RunDocumentOptions = {},
+  { outcome, additions = [], next, hasReports = true }: RunDocumentOptions = {},
 ): Document {
   const run = withNodeNames(saved);
   const { plan, results } = run;
@@ -85,7 +87,9 @@ export function createRunDocument(
     ...listScopeBlocks(run),
     ...listMetricBlocks(run),
     ...abridge(allowOmission(createRow('node data', run.dataPath ?? '', weights.detail, 1))),
-    createLiteralRow('report', `${run.path}/report.html`),
+    hasReports
+      ? createLiteralRow('report', `${run.path}/report.html`)
+      : createLiteralRow('saved', run.path),
     detail(
       path('timeline', needsTimeline(results) ? `${run.path}/timeline.log` : null),
       path('node data', locateNodeData(run)),

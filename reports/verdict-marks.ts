@@ -1,3 +1,4 @@
+import { exitCodes } from '../core/verdict/exit-codes.ts';
 import type { Validity } from '../core/verdict/verdict.ts';
 
 /** The meaning of a color. It is also the name of a CSS class. */
@@ -35,10 +36,39 @@ export function formatVerdictWord(valid: Validity, color: boolean): string {
   return paint(text.toUpperCase(), color ? tone : 'none');
 }
 
-/** Formats a verdict for the heading of a page: `✓ Valid`. */
-export function formatVerdictTitle(valid: Validity): string {
-  const { symbol, title } = verdictStyles[valid];
-  return `${symbol} ${title}`;
+/** A result as a page shows it. Without an exit code, it has that of its verdict. */
+export interface ShownResult {
+  readonly valid: Validity;
+  readonly exitCode?: number | undefined;
+}
+
+/** Says why the command of a valid result has failed, or returns undefined if it has not. */
+function describeReservation({
+  valid,
+  exitCode = exitCodes.valid,
+}: ShownResult): string | undefined {
+  if (valid !== 'valid' || exitCode === exitCodes.valid) return undefined;
+  if (exitCode === exitCodes.thresholdMissed) return 'a threshold was missed';
+  return `dtest exited with ${exitCode}`;
+}
+
+/** Returns the verdict whose color a page has. It is green only if the command exited with 0. */
+export function chooseColor(result: ShownResult): Validity {
+  return describeReservation(result) === undefined ? result.valid : 'unknown';
+}
+
+/** Labels a result as `✓ valid`, or as `! valid, but a threshold was missed`. */
+export function markResult(result: ShownResult): Mark {
+  const reservation = describeReservation(result);
+  if (reservation === undefined) return markVerdict(result.valid);
+  return { text: `! valid, but ${reservation}`, tone: 'unsure' };
+}
+
+/** Formats a result for the heading of a page: `✓ Valid`. */
+export function formatVerdictTitle(result: ShownResult): string {
+  const { symbol, title } = verdictStyles[result.valid];
+  const reservation = describeReservation(result);
+  return reservation === undefined ? `${symbol} ${title}` : `! ${title}, but ${reservation}`;
 }
 
 /** Formats a verdict for Markdown: `✅ valid`. */

@@ -101,7 +101,11 @@ export function createBenchDocument(
   const blocks = [
     spacing,
     detail(list(earlyEnd), gap, list(listProblems(bench)), gap, list(objectives), gap),
-    detail(...compared.flatMap(({ elements }) => elements), gap, ...listMeasurements(measured)),
+    detail(
+      ...compared.flatMap(({ elements }) => elements),
+      gap,
+      ...listMeasurements(measured, comparison),
+    ),
     detail(list([...listNotes(bench).flat(), ...notes]), gap, ...listFactRows(bench, path)),
     ...abridge(
       { forms: tables.map((table) => table.split('\n')), weight: weights.advice },
@@ -109,7 +113,7 @@ export function createBenchDocument(
       createListRow('problem', problems, weights.evidence),
       createListRow('objective', objectives, weights.evidence),
       ...(comparison === null ? [] : listComparisonBlocks(comparison)),
-      allowOmission(createListRow('why', explainDifference(measured), weights.detail)),
+      allowOmission(createListRow('why', explainDifference(measured, comparison), weights.detail)),
       createListRow('fault', listFaultLines(measured), weights.evidence),
       createListRow('note', [...new Set(warnings)], weights.context),
       createRow('tested', `${describeSharedParameters(bench.cells)}${where}`, weights.context),
@@ -128,14 +132,17 @@ export function createBenchDocument(
   return { outcome, subject: `${bench.name}, ${rounds}`, blocks };
 }
 
-function listMeasurements(measured: readonly MeasuredCell[]): Element[] {
+function listMeasurements(
+  measured: readonly MeasuredCell[],
+  comparison: Comparison | null,
+): Element[] {
   const addCaption = (text: string, content: Table<MeasuredCell>): Element[] =>
     content.rows.length === 0 ? [] : [{ kind: 'heading', text }, table(content)];
   return [
     measured.length === 0 ? list(['nothing was measured']) : table(buildBenchTable(measured)),
     gap,
     ...addCaption(costCaption, buildCostTable(measured)),
-    list(explainDifference(measured)),
+    list(explainDifference(measured, comparison)),
     gap,
     ...addCaption(networkCaption, buildNetworkTable(measured)),
     gap,

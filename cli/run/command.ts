@@ -9,6 +9,7 @@ import type { CommonFlags } from '../shared/help.ts';
 import { runFlags } from './flags.ts';
 import { assertOneSystem } from '../shared/system-file.ts';
 import type { ReportFiles } from '../shared/ci/output-files.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 
 export default class Run extends TestCommand {
   static override readonly summary =
@@ -97,7 +98,15 @@ export default class Run extends TestCommand {
           { ...options, system, workload, ...progress },
           (saved) => {
             // The check of determinism can still fail.
-            if (!verify) publisher.announce(createRunOutcome(saved, { verbose, notes: [] }));
+            if (verify) return;
+            // The rest of this outcome is printed only if a signal ends the command before its reports.
+            const next = {
+              command: `dtest report ${shellQuote(saved.path)}`,
+              purpose: 'writes the report',
+            };
+            publisher.announce(
+              createRunOutcome(saved, { verbose, notes: [], next, hasReports: false }),
+            );
           },
           project.flags,
         ).catch(project.blame),

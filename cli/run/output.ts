@@ -15,14 +15,16 @@ interface RunOutput {
   /** What the command has to add, such as a file that it could not write. */
   readonly notes: readonly string[];
   readonly next?: NextStep | undefined;
+  /** See `RunDocumentOptions`. */
+  readonly hasReports?: boolean;
 }
 
 /** Creates the outcome of a run. */
-export function createRunOutcome(run: Run, { verbose, notes, next }: RunOutput): TestOutcome {
+export function createRunOutcome(run: Run, { verbose, notes, ...options }: RunOutput): TestOutcome {
   const named = withNodeNames(run);
   const createDocument = (): Document => {
     const additions = [createListRow('note', notes, weights.caveat), keep(formatKeptCluster(run))];
-    return createRunDocument(run, { additions, next });
+    return createRunDocument(run, { additions, ...options });
   };
   return {
     exitCode: named.results.exitCode,

@@ -73,7 +73,7 @@ export async function readCampaignEnd(directory: string): Promise<CampaignEnd | 
 }
 
 /** The verdict that a campaign has saved, with the runs that its report names. */
-export interface CampaignOutcome extends Pick<CampaignSummary, 'valid' | 'reason'> {
+export interface CampaignOutcome extends Pick<CampaignSummary, 'valid' | 'reason' | 'exitCode'> {
   readonly systems: readonly string[];
   readonly examples: readonly Pick<Example, 'seed' | 'reason' | 'path'>[];
 }
@@ -84,7 +84,7 @@ export async function readCampaignOutcome(directory: string): Promise<CampaignOu
   if (!existsSync(path)) return undefined;
   const saved = (await readStored(path, hasValidity)) as unknown as Partial<CampaignSummary>;
   const { combinations = [], bugs = [], doubts = [], failures = [], unknowns = [] } = saved;
-  const { valid, reason } = saved as CampaignOutcome;
+  const { valid, reason, exitCode } = saved as CampaignOutcome;
   const examples = [
     ...bugs.flatMap(({ example, otherExamples = [] }) => [example ?? [], otherExamples].flat()),
     ...doubts.flatMap(({ example }) => example ?? []),
@@ -92,7 +92,7 @@ export async function readCampaignOutcome(directory: string): Promise<CampaignOu
       (group) => group.examples,
     ),
   ];
-  return { valid, reason, systems: combinations.map(({ system }) => system), examples };
+  return { valid, reason, exitCode, systems: combinations.map(({ system }) => system), examples };
 }
 
 /** Upgrades a parsed line of `results.jsonl`. */

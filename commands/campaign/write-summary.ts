@@ -4,7 +4,6 @@ import { maskData } from '../../core/secrets/mask.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { renderCampaignPage } from '../../reports/campaign/page.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
-import { formatExplanation } from '../../reports/explanation/text.ts';
 import {
   explanationFile,
   jsonArtifact,
@@ -14,6 +13,8 @@ import {
 import { addCausesOfBugs } from './bugs/examine-bugs.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
 import { createCampaignDocument } from '../../reports/campaign/document.ts';
+import { renderStory } from '../../reports/explanation/section.ts';
+import type { Markup } from '../../reports/markup/markup.ts';
 
 /**
  * Writes the summary files to the campaign's directory, and adds a problem for each file that could
@@ -42,13 +43,13 @@ export async function writeSummary(given: CampaignSummary): Promise<CampaignSumm
 }
 
 /** Reads the story of each bug's saved run. A run that was aborted or deleted has none. */
-async function readStories({ bugs }: CampaignSummary): Promise<Map<string, string>> {
-  const stories = new Map<string, string>();
+async function readStories({ bugs }: CampaignSummary): Promise<Map<string, Markup>> {
+  const stories = new Map<string, Markup>();
   for (const path of bugs.flatMap(({ example }) => example?.path ?? [])) {
     const story = await readJson(join(path, explanationFile))
-      .then((saved) => formatExplanation(saved as Explanation))
-      .catch(() => '');
-    if (story !== '') stories.set(path, story);
+      .then((saved) => renderStory(saved as Explanation))
+      .catch(() => undefined);
+    if (story !== undefined) stories.set(path, story);
   }
   return stories;
 }

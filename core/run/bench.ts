@@ -7,6 +7,7 @@ import type { Settings } from '../options/settings.ts';
 import type { Validity } from '../verdict/verdict.ts';
 import type { RunFinding } from '../verdict/finding.ts';
 import type { RecordEntry } from '../verdict/obligations.ts';
+import type { Outcome } from '../verdict/exit-codes.ts';
 
 /** A saved benchmark (`bench.json`): its cells, and every round of each. */
 export interface Bench {
@@ -23,6 +24,8 @@ export interface Bench {
   readonly isStaged?: true;
   /** Present if the benchmark was interrupted or killed, or is still running. */
   readonly isUnfinished?: true;
+  /** Present if the command did not exit with 0, which the rounds do not show if it missed a gate. */
+  readonly failedWith?: Outcome;
   /** Absent if pinning was not attempted. */
   readonly pinning?: Pinning;
   readonly cells: readonly BenchCell[];

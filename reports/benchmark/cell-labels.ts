@@ -69,7 +69,9 @@ function listParameters(cell: BenchCell, all: readonly BenchCell[]): readonly st
     plural(nodes, 'node'),
     describeMix(mix),
     `${count(valueBytes)}-byte values`,
-    ...(all.some(({ geography }) => geography !== undefined) ? [describeDistance(cell)] : []),
+    ...([cell, ...all].some(({ geography }) => geography !== undefined)
+      ? [describeDistance(cell)]
+      : []),
     fault === null ? 'no fault' : `fault ${fault}`,
   ];
 }

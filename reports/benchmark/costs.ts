@@ -4,6 +4,8 @@ import { formatFactor } from '../comparison/format.ts';
 import { digits, joinWithAnd } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { Table } from '../table.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
+import { listComparisonHeadlines } from '../comparison/headlines.ts';
 import {
   type MeasuredCell,
   chooseLeadGroup,
@@ -68,7 +70,13 @@ export function buildCostTable(rows: readonly MeasuredCell[]): Table<MeasuredCel
 const minCostRatio = 1.15;
 
 /** Names the costs in which the slowest system of the main cell exceeds the fastest, if there are any. */
-export function explainDifference(all: readonly MeasuredCell[]): string[] {
+export function explainDifference(
+  all: readonly MeasuredCell[],
+  comparison: Comparison | null,
+): string[] {
+  // Without a conclusive difference, no system is known to be the slowest.
+  if (comparison === null || listComparisonHeadlines(comparison)[0]?.outcome !== 'different')
+    return [];
   const [fastest, ...others] = selectKeyCells(chooseLeadGroup(all))
     .filter(({ limitedBy, p50Ms }) => limitedBy === null && p50Ms !== null)
     .sort((one, other) => (one.latencies?.meanMs ?? 0) - (other.latencies?.meanMs ?? 0));

@@ -3,6 +3,7 @@ import { count, digits, duration, formatLatency } from '../format.ts';
 import { markup } from '../markup/markup.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { Table, Column, Cell } from '../table.ts';
+import { renderMark } from '../page/elements.ts';
 import { type MeasuredCell, formatMeanTime } from './cells.ts';
 import type { Summary } from './summary.ts';
 
@@ -21,7 +22,7 @@ export function buildBenchTable(rows: readonly MeasuredCell[]): Table<MeasuredCe
     columns: [
       { title: 'measured', kind: 'header', cell: describe },
       rateColumn,
-      metric('range', ({ throughput }) => formatRange(throughput)),
+      metric('range', describeRounds),
       metric('p50', ({ p50Ms }) => describeDuration(p50Ms)),
       metric('p99', ({ p99Ms }) => describeDuration(p99Ms)),
       {
@@ -54,6 +55,31 @@ export function metric(title: string, cell: Column<MeasuredCell>['cell']): Colum
 /** Creates a cell that has a second line in HTML. */
 function withDetail(text: string, detail: string): Cell {
   return { text, html: markup`${text}<br><span class="small faint">${detail}</span>` };
+}
+
+/** More would not fit into a cell. */
+const maxListedRounds = 12;
+/** A round that is this many times slower or faster than the median has met something that the others have not. */
+const outlierFactor = 2;
+
+/** In HTML, the range is followed by the throughput of each round. */
+function describeRounds({ throughput, rounds }: MeasuredCell): Cell {
+  const text = formatRange(throughput);
+  if (rounds.length < 3) return { text };
+  const rates = rounds.map(({ counts, measuredMs }) => (1000 * counts.ok) / measuredMs);
+  const median = rates.toSorted((one, other) => one - other)[Math.floor(rates.length / 2)] ?? 0;
+  const isOutlier = (rate: number): boolean =>
+    rate * outlierFactor < median || rate > median * outlierFactor;
+  const listed = rates.length > maxListedRounds ? rates.filter(isOutlier) : rates;
+  const items = listed
+    .slice(0, maxListedRounds)
+    .map((rate, at) => [
+      at > 0 && ' · ',
+      isOutlier(rate)
+        ? renderMark({ text: `${digits(rate)} (outlier)`, tone: 'unsure' })
+        : digits(rate),
+    ]);
+  return { text, html: markup`${text}<br><span class="small faint">${items}</span>` };
 }
 
 /** Formats the lowest and the highest value of the rounds. */

@@ -20,7 +20,7 @@ import {
 } from '../page/elements.ts';
 import { renderPage } from '../page/frame.ts';
 import { renderHtmlTable } from '../table.ts';
-import { markVerdict } from '../verdict-marks.ts';
+import { chooseColor, markVerdict } from '../verdict-marks.ts';
 import { type MeasuredCell, summarizeCells, groupBySubject, formatMeanTime } from './cells.ts';
 import { describeSharedParameters } from './cell-labels.ts';
 import { chartSection, renderChartGrid } from './chart-section.ts';
@@ -56,7 +56,7 @@ export function renderBenchPage({ bench, drawn, comparison, path }: BenchPage): 
   const sections: PageSection[] = [
     ['verdict', 'Result', resultSection(bench, lead, comparison)],
     ['objectives', 'Objectives', renderObjectiveSection(bench)],
-    ['costs', 'Costs', renderCostSection(measured)],
+    ['costs', 'Costs', renderCostSection(measured, comparison)],
     ['regions', 'Regions', renderNetworkSection(measured)],
     ['charts-section', 'Charts', chartSection({ ...drawn, sections: details })],
     ['figures', 'Changes', comparison && renderChangeSection(comparison)],
@@ -81,8 +81,12 @@ function resultSection(
   const [first, ...others] = headlines;
   const isOpen = headlines.some(({ outcome }) => outcome === 'inconclusive');
   const openTone = first?.outcome === 'inconclusive' ? 'unknown' : 'open';
-  const tone = valid === 'valid' && isOpen ? openTone : valid;
-  const problems = listProblems(bench).slice(0, 20);
+  const { failedWith } = bench;
+  const color = chooseColor({ valid, exitCode: failedWith?.exitCode });
+  const tone = color === 'valid' && isOpen ? openTone : color;
+  const missed =
+    failedWith && color !== valid ? [`The benchmark did not pass: ${failedWith.reason}.`] : [];
+  const problems = [...missed, ...listProblems(bench).slice(0, 20)];
   const wrong = bench.rounds.filter(({ verdict }) => verdict.valid === 'invalid').length;
   const failure =
     wrong === 0

@@ -4,6 +4,7 @@ import type { Markup } from '../markup/markup.ts';
 import { clip } from '../../core/visible-text.ts';
 import { renderSection, renderNote } from '../page/elements.ts';
 import { type Column, type Cell, renderHtmlTable } from '../table.ts';
+import type { Comparison } from '../../core/run/comparison.ts';
 import { describeSearch } from './cell-labels.ts';
 import type { MeasuredCell } from './cells.ts';
 import { buildCostTable, costCaption, explainDifference } from './costs.ts';
@@ -12,9 +13,12 @@ import { buildNetworkTable, networkCaption } from './network.ts';
 type Tried = ObjectiveFound['tried'][number];
 
 /** Renders what each system spends on an operation, after the explanation of the main cell. */
-export function renderCostSection(measured: readonly MeasuredCell[]): Markup {
+export function renderCostSection(
+  measured: readonly MeasuredCell[],
+  comparison: Comparison | null,
+): Markup {
   return renderSection('costs', 'Costs', [
-    renderNote(...explainDifference(measured), `${costCaption}.`),
+    renderNote(...explainDifference(measured, comparison), `${costCaption}.`),
     renderHtmlTable(buildCostTable(measured.slice(0, 1000)), { layout: ['tall'] }),
   ]);
 }

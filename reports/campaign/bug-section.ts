@@ -2,7 +2,7 @@ import { plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../../core/visible-text.ts';
 import {
-  renderCodeBlock,
+  renderCommandLine,
   renderDetails,
   renderNote,
   renderSection,
@@ -16,11 +16,10 @@ import { type GroupContext, savedLink } from './sections.ts';
 
 export interface BugContext extends Pick<GroupContext, 'toRelative'> {
   /** The story of each saved run, by its directory. */
-  readonly stories: ReadonlyMap<string, string>;
+  readonly stories: ReadonlyMap<string, Markup>;
 }
 
 const maxBugs = 100;
-const maxStoryLength = 20_000;
 
 /** Renders the bugs of a campaign, each with its story. Returns `null` if there are none. */
 export function renderBugSection(bugs: readonly BugSummary[], context: BugContext): Markup | null {
@@ -73,18 +72,23 @@ function renderBug(
 ): Markup {
   const { path = null, bugNumber = 1 } = bug.example ?? {};
   const story = path === null ? undefined : stories.get(path);
-  const facts = listBugFacts(bug).map(
+  const { otherExamples = [], ...own } = bug;
+  const further = otherExamples.map(
+    (each) => markup`<dt>also</dt><dd class="value">seed ${each.seed}: ${clip(each.reason, 1000)}
+${each.path === null ? renderCommandLine(each.command) : savedLink(each.path, toRelative?.(each.path), 'invalid')}</dd>`,
+  );
+  const facts = listBugFacts(own).map(
     ([name, text]) => markup`<dt>${name}</dt><dd class="value">${clip(text, 1000)}</dd>`,
   );
-  const [first, ...others] = listBugCommands(bug).map(([, text]) => renderCodeBlock(text, 4000));
+  const [first, ...others] = listBugCommands(bug).map(([, text]) => renderCommandLine(text));
   const told = story !== undefined && [
     bugNumber > 1 && renderNote('This run shows another bug first, with which its story begins.'),
-    renderCodeBlock(story, maxStoryLength),
+    story,
   ];
   const tone = bug.status === 'fixed' ? 'fixed' : 'unknown';
   return markup`<article id="bug-${number}" class="group ${isFailing(bug) ? 'invalid' : tone}">
 <h3><span class="status">${statusLabels[bug.status]}</span> ${renderValue(label, 1000)} <span class="times">${describeCount(bug)}</span></h3>
-<dl class="exercised">${facts}</dl>
+<dl class="exercised">${facts}${further}</dl>
 ${first}
 ${told && (isFailing(bug) ? told : renderDetails('story', told))}
 ${path !== null && markup`<p class="small">saved: ${savedLink(path, toRelative?.(path), 'invalid')}</p>`}

@@ -1,15 +1,16 @@
 import {
+  factList,
+  renderCodeBlock,
+  renderCommandLine,
+  renderDetails,
+  renderList,
+  renderNote,
   renderSection,
   renderTiles,
-  renderList,
   renderValue,
-  renderNote,
-  renderCodeBlock,
-  renderDetails,
-  factList,
 } from '../page/elements.ts';
 import { type Column, renderHtmlTable } from '../table.ts';
-import { formatVerdictTitle } from '../verdict-marks.ts';
+import { chooseColor, formatVerdictTitle } from '../verdict-marks.ts';
 import { count, digits, duration, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../../core/visible-text.ts';
@@ -38,7 +39,7 @@ const textLimit = 1000;
 
 /** Renders the verdict, its reason, the totals and the command that reproduces the campaign. */
 export function verdictSection(summary: CampaignSummary): Markup {
-  const { valid, reason, combinations, operations, virtualMs, events } = summary;
+  const { reason, combinations, operations, virtualMs, events } = summary;
   const tiles = renderTiles([
     ['runs', formatProgress(summary)],
     ...outcomes.map((outcome) => {
@@ -51,10 +52,10 @@ export function verdictSection(summary: CampaignSummary): Markup {
     ['operations', count(operations.ok + operations.fail + operations.info)],
     events > 0 && ['events', count(events)],
   ]);
-  return markup`<section id="verdict" class="verdict ${valid}">
+  return markup`<section id="verdict" class="verdict ${chooseColor(summary)}">
 <p class="about small">campaign over ${renderValue(formatSeedRange(summary), 200)},
 ${plural(combinations.length, 'combination')}, started ${summary.startedAt}</p>
-<h1><span class="word">${formatVerdictTitle(valid)}</span></h1>
+<h1><span class="word">${formatVerdictTitle(summary)}</span></h1>
 <p class="reason value">${clip(reason, 2000)}</p>
 <div class="command">${renderCodeBlock(summary.command, 4000)}</div>
 ${tiles}
@@ -112,7 +113,7 @@ function renderExample(
   const combination = combinations[example.combination];
   return markup`<div class="example"><p class="small faint">seed ${seed}, ${combination !== undefined && describeCombination(combination)}, ${plural(operations, 'operation')}</p>
 <p class="value">${clip(reason, textLimit)}</p>
-${renderCodeBlock(command, 4000)}
+${renderCommandLine(command)}
 ${path !== null && markup`<p class="small">saved: ${savedLink(path, toRelative?.(path), outcome)}</p>`}
 ${stack !== null && renderDetails('stack trace', renderCodeBlock(stack, 4000), 'small')}</div>`;
 }

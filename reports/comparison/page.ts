@@ -72,7 +72,7 @@ function gateSection(comparison: Comparison): Markup | null {
 
 /** Renders the change of each metric in each cell, with its interval. */
 export function renderChangeSection(comparison: Comparison): Markup {
-  const { kind, rows } = comparison;
+  const { kind, rows, things } = comparison;
   const means =
     kind === 'runs'
       ? 'Values of the whole run, or means over repeated runs'
@@ -82,8 +82,10 @@ export function renderChangeSection(comparison: Comparison): Markup {
     title: `plot, ±${reach.toFixed(0)} %`,
     cell: (row) => ({ html: intervalPlot(row, reach) }),
   };
-  // The outcome comes second, so that a phone shows it without scrolling.
-  const columns = [metricColumn, outcomeColumn, ...listNumberColumns(comparison), plot];
+  // On a phone, the outcome is not beside the candidate's figure, so its title says whose it is.
+  const candidate = things.length === 2 ? shorten(things[1]?.label ?? '', 40) : 'the candidate';
+  const outcome = { ...outcomeColumn, title: `outcome for ${candidate}` };
+  const columns = [metricColumn, outcome, ...listNumberColumns(comparison), plot];
   return renderSection('figures', 'Changes', [
     renderNote(
       `${means}. If an interval does not touch the dashed line (no change), the difference is statistically significant.`,
@@ -92,7 +94,7 @@ export function renderChangeSection(comparison: Comparison): Markup {
     ),
     renderHtmlTable(
       { ...buildChangeTable(comparison), columns },
-      { layout: ['tall'], attributes: markup`class="compared"` },
+      { layout: ['tall', 'stacked'], attributes: markup`class="compared"` },
     ),
   ]);
 }

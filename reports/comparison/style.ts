@@ -10,4 +10,8 @@ export const comparisonStyle = `
 .compared tbody th.value { min-width: 0; }
 .compared td, .compared tbody th { vertical-align: middle; padding-block: 0.4rem; }
 .compared .group th { background: var(--raised); font-size: 0.9rem; }
+@media (max-width: 640px) {
+  .compared td, .compared tbody th { padding-block: 0; white-space: normal; } .compared td.nowrap, .compared td:has(.interval) { grid-column: 1 / -1; }
+  .compared tr.group { background: var(--raised); }
+}
 `.trim();

@@ -22,7 +22,10 @@ const maxQuoteLength = 100;
 export function createStepBlock(explanation: Explanation, headline: string): Block {
   const { steps } = explanation;
   const told = steps.filter(fitsTerminal);
-  const shortened = told.map((step) => shortenStep(step, headline));
+  const shortened = told.map((step) => ({
+    ...shortenStep(step, headline),
+    number: steps.indexOf(step) + 1,
+  }));
   const ranked = rankSteps(shortened);
   const forms = ranked.map((_, cut): Lines => {
     const kept = ranked.slice(0, ranked.length - cut);

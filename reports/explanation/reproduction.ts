@@ -4,6 +4,11 @@ import { findReproduction } from '../../diagnosis/reproduction.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
 import type { Explanation } from './explanation.ts';
 
+export const reproductionTitles = {
+  requests: 'These requests have shown it again on new processes',
+  commands: 'To repeat it, put the address of a node in place of NODE, and add any `api.headers`',
+};
+
 export function explainReproduction({
   part,
   results,
@@ -16,10 +21,8 @@ export function explainReproduction({
   );
   const mainNotes = others.map(({ violation }) => `Also invalid: ${violation.summary}`);
   const notes = [adviseDeclaration(reproduction), ...mainNotes];
-  const title = 'These requests have shown it again on new processes';
+  const { requests: title, commands: byHand } = reproductionTitles;
   const { requests, commands } = reproduction;
-  const byHand =
-    'To repeat it, put the address of a node in place of NODE, and add any `api.headers`';
   const stacks = [
     { title, stack: requests },
     ...(commands ? [{ title: byHand, stack: commands }] : []),

@@ -1,5 +1,5 @@
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
-import { describeLink, isLinked } from '../../core/verdict/cause.ts';
+import { type Reproduction, describeLink, isLinked } from '../../core/verdict/cause.ts';
 import type { LaneItem } from '../evidence/layout.ts';
 import { drawCycle } from '../evidence/ring.ts';
 import { drawLaneChart } from '../evidence/lane-chart.ts';
@@ -13,10 +13,13 @@ import { getExplanation } from './explain.ts';
 import { type ExplainedStep, type Explanation, noLead } from './explanation.ts';
 import type { Records } from '../../diagnosis/scene.ts';
 import { listQuotedLines } from './text.ts';
+import { reproductionTitles } from './reproduction.ts';
 
 /** Renders what an experiment has shown, or else what the records link, and the stacks of the cause. */
 export function renderLead(run: Records): Markup {
-  const { lead = noLead } = getExplanation(run) ?? {};
+  const { lead: whole = noLead, reproduction } = getExplanation(run) ?? {};
+  // The section that follows has the requests of a reproduction.
+  const lead = reproduction === undefined ? whole : noLead;
   const { link } = run.results.causes?.[0] ?? {};
   const linked =
     link && isLinked(link) ? [`The first violation occurred ${describeLink(link)}.`] : [];
@@ -41,17 +44,38 @@ export function renderExplanationSection(
   const explanation = getExplanation(run);
   const violation = findCounterexample(run)?.violation;
   if (explanation === null || violation === undefined) return null;
-  const { steps, notes } = explanation;
+  const { steps, notes, reproduction } = explanation;
   const others = renderOtherViolations(run, violation.summary);
   if (steps.length + notes.length === 0 && others === null) return null;
   const items = listItems(explanation);
   const isTimed = !steps.some(({ when }) => when.startsWith('event'));
   return markup`<section id="explanation"><h2>What happened</h2>
 ${items.length > 1 && renderLaneChart(items, isTimed)}
-<div class="cycle"><ol class="story">${steps.map(renderStep)}</ol>${violation.kind === 'cycle' && drawCycle(violation.cycle, 'cycle')}</div>
-${notes.map((note) => markup`<p class="value">${clip(note, 1000)}</p>`)}
+${reproduction && renderReproduction(reproduction)}
+<div class="cycle">${renderSteps(steps)}${violation.kind === 'cycle' && drawCycle(violation.cycle, 'cycle')}</div>
+${renderNotes(notes)}
 ${shrink !== null && markup`<p>To find out which faults are necessary:</p>${renderCommand(shrink, 'shrink')}`}
 ${others}</section>`;
+}
+
+/** Renders a story without its picture, for the page of a campaign. */
+export function renderStory({ steps, notes, reproduction }: Explanation): Markup {
+  return markup`${reproduction && renderReproduction(reproduction)}${renderSteps(steps)}${renderNotes(notes)}`;
+}
+
+function renderSteps(steps: readonly ExplainedStep[]): Markup | false {
+  return steps.length > 0 && markup`<ol class="story">${steps.map(renderStep)}</ol>`;
+}
+
+function renderNotes(notes: readonly string[]): Markup[] {
+  return notes.map((note) => markup`<p class="value">${clip(note, 1000)}</p>`);
+}
+
+function renderReproduction({ requests, commands }: Reproduction): Markup {
+  const steps = requests.map((line) => markup`<li class="value">${clip(line, 1000)}</li>`);
+  return markup`<p>${reproductionTitles.requests}. Their identifiers differ from those in the history of this run.</p>
+<ol class="story">${steps}</ol>
+${commands && markup`<p>${reproductionTitles.commands}:</p>${renderCodeBlock(commands.join('\n'), 8000)}`}`;
 }
 
 function renderLaneChart(items: readonly LaneItem[], isTimed: boolean): Markup {

@@ -17,11 +17,14 @@ export function formatExplanation(explanation: Explanation | null): string {
     .join('\n\n');
 }
 
-/** Formats steps as numbered lines. */
-export function formatSteps(steps: readonly ExplainedStep[], width = lineWidth): string[] {
+/** Formats steps as numbered lines. One that has a `number` keeps it, so that a selection agrees with the whole story. */
+export function formatSteps(
+  steps: readonly (ExplainedStep & { readonly number?: number })[],
+  width = lineWidth,
+): string[] {
   const timeWidth = Math.max(0, ...steps.map(({ when }) => shorten(when, 24).length));
   return steps.flatMap((step, at) => {
-    const start = `${step.isBlamed ? '✗' : ' '} ${String(at + 1).padStart(2)}. ${shorten(step.when, 24).padStart(timeWidth)}  `;
+    const start = `${step.isBlamed ? '✗' : ' '} ${String(step.number ?? at + 1).padStart(2)}. ${shorten(step.when, 24).padStart(timeWidth)}  `;
     const margin = ' '.repeat(start.length);
     return [
       `${start}${wrap(step.text, start.length, width)}`,

@@ -27,7 +27,11 @@ export function renderExplorationPage(
   exploration: Exploration,
   formatPin: PinFormat,
 ): Promise<string> {
-  const { system, valid, scenarios, path } = exploration;
+  const { system, valid, path } = exploration;
+  // The page begins with the scenario that has decided the exit code.
+  const scenarios = exploration.scenarios.toSorted(
+    (one, other) => Number(other.valid === valid) - Number(one.valid === valid),
+  );
   const getId = (at: number): string => (at === 0 ? 'verdict' : `scenario-${at + 1}`);
   const sections = scenarios.map((scenario, at): PageSection => {
     const id = getId(at);

@@ -35,6 +35,11 @@ export function renderCommand(command: string, id = 'command'): Markup {
 <button type="button" data-copy="#${id}" hidden>Copy</button></div>`;
 }
 
+/** Renders a command for a page without scripts. It does not wrap, and one click selects it. */
+export function renderCommandLine(command: string): Markup {
+  return markup`<pre class="line" tabindex="0"><code>${clip(command, 4000)}</code></pre>`;
+}
+
 /** Renders a bulleted list, or returns null if there are no items. */
 export function renderList(items: readonly string[], className = ''): Markup | null {
   if (items.length === 0) return null;

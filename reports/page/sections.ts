@@ -20,7 +20,12 @@ import {
   explainPeriods,
 } from '../run-tables.ts';
 import { renderHtmlTable } from '../table.ts';
-import { markVerdict, formatVerdictTitle } from '../verdict-marks.ts';
+import {
+  type ShownResult,
+  chooseColor,
+  formatVerdictTitle,
+  markVerdict,
+} from '../verdict-marks.ts';
 import {
   renderSection,
   renderCommand,
@@ -49,7 +54,7 @@ export function verdictSection(run: Run): Markup {
   const rest =
     run.results.valid === 'invalid'
       ? markup`${renderLead(run)}${renderLabeledCommand('Repeat it, or confirm a fix', command, 'replay-command')}`
-      : renderOverview(run);
+      : [renderMissedThresholds(run), renderOverview(run)];
   return renderCard({ ...run, about }, markup`${bugNote(run)}${caveats}${rest}${renderLinks(run)}`);
 }
 
@@ -57,6 +62,12 @@ export function verdictSection(run: Run): Markup {
 export function overviewSection(run: Run): Markup | null {
   if (run.results.valid !== 'invalid') return null;
   return renderSection('overview', 'The run', renderOverview(run));
+}
+
+function renderMissedThresholds({ results }: Run): Markup | false {
+  const { rows, ...table } = buildThresholdTable(results);
+  const missed = { ...table, rows: rows.filter(({ met }) => !met) };
+  return missed.rows.length > 0 && renderHtmlTable(missed, { layout: ['narrow', 'stacked'] });
 }
 
 function renderOverview(run: Run): Markup {
@@ -104,7 +115,7 @@ export interface Headline {
   /** Text that follows the name. */
   readonly about: string;
   readonly plan?: Run['plan'];
-  readonly results: Pick<Results, 'valid' | 'reason' | 'stats'>;
+  readonly results: Pick<Results, 'valid' | 'reason' | 'stats'> & ShownResult;
   /** The command that reproduces the result. */
   readonly command: string;
   readonly note: Markup | null;
@@ -122,13 +133,13 @@ export function verdictCard(headline: Headline): Markup {
 }
 
 function renderCard(
-  { name, about, results: { valid, reason } }: Pick<Headline, 'name' | 'about' | 'results'>,
+  { name, about, results }: Pick<Headline, 'name' | 'about' | 'results'>,
   content: Markup,
 ): Markup {
-  return markup`<section id="verdict" class="verdict ${valid}">
+  return markup`<section id="verdict" class="verdict ${chooseColor(results)}">
 <p class="about small"><span class="value">${clip(name, 200)}</span>${about}</p>
-<h1><span class="word">${formatVerdictTitle(valid)}</span></h1>
-<p class="reason value">${clip(reason, 2000)}</p>
+<h1><span class="word">${formatVerdictTitle(results)}</span></h1>
+<p class="reason value">${clip(results.reason, 2000)}</p>
 ${content}
 </section>`;
 }

@@ -23,7 +23,7 @@ function scene(label: string): Markup {
     'Arrow keys select items, plus and minus zoom, Page Up and Page Down pan, and 0 shows everything.';
   return markup`<div class="scene" tabindex="0" role="application" aria-label="${label} ${keys}"><canvas></canvas></div>
 <p class="small faint"><span class="range-caption"></span>. <span class="note"></span></p>
-<div class="details" aria-live="polite">Hover over an item, or use the arrow keys, to see its details.</div>`;
+<div class="details" aria-live="polite">Hover over an item, tap it or use the arrow keys to see its details.</div>`;
 }
 
 function renderSelect(

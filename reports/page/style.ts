@@ -48,6 +48,7 @@ p { margin: 0.35rem 0 0.8rem; max-width: 75ch; }
 .value, code, pre { unicode-bidi: isolate; overflow-wrap: anywhere; }
 code, pre, .mono { font-family: var(--mono); font-size: 0.875em; }
 pre { background: var(--raised); border: 1px solid var(--line); border-radius: 8px; padding: 0.8rem 1rem; overflow: auto; max-height: 24rem; white-space: pre-wrap; margin: 0.5rem 0; }
+pre.line { white-space: pre; -webkit-user-select: all; user-select: all; }
 .verdict { border-radius: 14px; padding: clamp(1.1rem, 3vw, 2rem); border: 1px solid; border-left-width: 8px; margin-top: 1.75rem; }
 .verdict.valid { background: var(--good-wash); border-color: var(--good); }
 .verdict.invalid { background: var(--bad-wash); border-color: var(--bad); }

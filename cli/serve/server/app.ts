@@ -35,6 +35,7 @@ import { type EntryId, formatEntryId, formatEntryUrl, parseEntryId } from './pat
 import { sendEntryNotFound, sendMessage, findRequested } from './reply.ts';
 import { sendFile, sendZip } from './send.ts';
 import { type StoreIndex, createStoreIndex } from './store-index.ts';
+import { renderMessagePage } from './pages/layout.ts';
 
 export interface AppOptions {
   readonly store: string;
@@ -47,8 +48,8 @@ export interface AppOptions {
   readonly signal: AbortSignal;
 }
 
-/** Maximum number of concurrent live streams. */
-const maxLiveStreams = 8;
+/** A browser opens six connections to a server, and needs one of them to load further pages. */
+const maxLiveStreams = 5;
 /** An exploration is saved only when it ends, so it has no live state. */
 const watchers = {
   run: watchRun,
@@ -254,12 +255,13 @@ async function deleteEntry(
   const form = await context.req.parseBody().catch(() => {
     throw new HTTPException(400, { message: 'Expected a form, got something else.' });
   });
-  if (!token.matches(form.token)) {
-    const text =
-      'The server was restarted after this page was loaded. Reload the page and try again.';
-    return sendMessage(context, 403, 'Not deleted', text);
-  }
   const found = await findRequested(context, store);
+  if (!token.matches(form.token)) {
+    // Reloading this page would send the same form again.
+    const text = 'The server was restarted after that page was loaded. Open it again to delete it.';
+    const back = found === null ? undefined : formatEntryUrl(found);
+    return context.html(renderMessagePage('Not deleted', text, back), 403);
+  }
   const entry = found && (await index.entry(found));
   if (found === null || entry === null) return sendEntryNotFound(context);
   if (entry.state === 'running') {

@@ -22,6 +22,9 @@ import { plural } from '../../../reports/format.ts';
 import { listPeriods } from '../../../reports/run-tables.ts';
 import type { ResultKind } from '../../../results/kinds.ts';
 import { progressFile } from '../../../results/progress-file.ts';
+import type { Plan } from '../../../core/run/run.ts';
+import { defaultOf } from '../../../core/options/settings.ts';
+import { systems } from '../../../systems/index.ts';
 import { type Related, findCampaign, listSavedRuns } from './related.ts';
 
 export interface EntrySummary {
@@ -29,10 +32,12 @@ export interface EntrySummary {
   readonly systems: readonly string[];
   readonly workloads: readonly string[];
   readonly world: string;
-  /** What else tells it from other results, such as a planted bug or the seeds of a campaign. */
+  /** What else tells it from other results, such as its seeds and its settings. */
   readonly variant: string;
   /** Null until it is finished. */
   readonly valid: Validity | null;
+  /** Absent if it is that of the verdict, or unknown. */
+  readonly exitCode?: number | undefined;
   readonly reason: string;
   readonly command: string;
   /** By name. For a benchmark they are keyed by cell and name, such as `raft n3 c64 throughput`. */
@@ -72,8 +77,8 @@ const describers: Readonly<Record<ResultKind, (path: string) => Promise<Partial<
 export async function describeResult(kind: ResultKind, path: string): Promise<EntrySummary> {
   const summary = { ...noSummary, ...(await describers[kind](path)) };
   // The readers check only what every command needs, and one damaged result must not break the list.
-  const { systems, workloads, reason, world, variant } = summary;
-  if ([...systems, ...workloads, reason, world, variant].every(isText)) return summary;
+  const { workloads, reason, world, variant } = summary;
+  if ([...summary.systems, ...workloads, reason, world, variant].every(isText)) return summary;
   throw new Error(`expected a result in ${path}, got one with missing fields`);
 }
 
@@ -83,22 +88,34 @@ function isText(value: unknown): boolean {
 
 async function describeRun(path: string): Promise<Partial<EntrySummary>> {
   const { plan, startedAt, command, facts } = await readTest(path);
-  const { bug = 'none' } = plan.settings;
   const test = {
     startedAt,
     command,
     systems: [plan.system],
     workloads: [plan.workload],
     world: plan.world,
-    variant: bug === 'none' ? '' : `with ${bug}`,
+    variant: describeVariant(plan),
     related: findCampaign(facts),
   };
   const results = await readResults(path);
   if (results === undefined) return test;
-  const { valid, reason, stats } = results;
+  const { valid, exitCode, reason, stats } = results;
   const period = listPeriods(stats).at(-1);
   const figures = period && { metrics: keepFinite(runMetrics(period)), period: period.name };
-  return { ...test, valid, reason, ...figures };
+  return { ...test, valid, exitCode, reason, ...figures };
+}
+
+/** The server loads no system file, so it knows only the defaults of the bundled systems. */
+function describeVariant({ system, systemFile, settings, seed }: Plan): string {
+  const isBundled = systemFile === undefined && Object.hasOwn(systems, system);
+  const specs = isBundled ? (systems[system]?.settings ?? []) : [];
+  const changed = Object.entries(settings)
+    .filter(
+      ([name, value]) =>
+        !specs.some((spec) => spec.name === name && defaultOf(spec, settings) === value),
+    )
+    .map(([name, value]) => (name === 'bug' ? `with ${value}` : `${name}=${value}`));
+  return [`seed ${seed}`, ...changed].join(', ');
 }
 
 async function describeCampaign(path: string): Promise<Partial<EntrySummary>> {
@@ -113,7 +130,7 @@ async function describeCampaign(path: string): Promise<Partial<EntrySummary>> {
     workloads: listDistinct(combinations.map(({ workload }) => workload)),
     world: listFlags('world').join(', ') || 'sim',
     variant: `seeds ${seeds}`,
-    ...(outcome && { valid: outcome.valid, reason: outcome.reason }),
+    ...(outcome && { valid: outcome.valid, exitCode: outcome.exitCode, reason: outcome.reason }),
     related: listSavedRuns(outcome?.examples ?? []),
   };
 }
@@ -149,6 +166,7 @@ export function describeBench(bench: Bench): EntrySummary {
     systems: listDistinct(cells.map(({ subject }) => subject)),
     world: listDistinct(cells.map(({ world }) => world)).join(', '),
     valid,
+    exitCode: bench.failedWith?.exitCode,
     reason: describeRounds(bench),
     metrics: keepFinite(Object.fromEntries(metrics)),
     cellLabels: Object.fromEntries(cells.map((cell) => [cell.id, describeSubjectCell(cell, [])])),

@@ -11,7 +11,13 @@ import { decideBench } from '../analysis/conditions.ts';
 import { createLoadGenerator } from '../load/generator.ts';
 import type { Comparison } from '../../../core/run/comparison.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
-import { type RunDirectory, createRunDirectory } from '../../../results/run-directory.ts';
+import {
+  type RunDirectory,
+  benchFile,
+  createRunDirectory,
+  jsonArtifact,
+  tryWriteArtifacts,
+} from '../../../results/run-directory.ts';
 import { describeCommit } from '../../shared/saved-data/project.ts';
 import { describeMachine } from '../../shared/machine-facts.ts';
 import { validateOptions } from '../../../plan/options/accept.ts';
@@ -22,7 +28,7 @@ import { withLocalFallback } from '../../shared/runs/local-fallback.ts';
 import { RunAborted } from '../../shared/runs/saved-run.ts';
 import type { WorldChooser } from '../../../plan/worlds/worlds.ts';
 import { removeLeftovers } from '../../../plan/worlds/clean-worlds.ts';
-import type { Outcome } from '../../../core/verdict/exit-codes.ts';
+import { type Outcome, exitCodes } from '../../../core/verdict/exit-codes.ts';
 import { getBenchOutcome } from '../../../reports/benchmark/outcome.ts';
 import { type Baseline, openBaseline } from './baseline.ts';
 import { estimateDuration, formatHeading } from './estimate.ts';
@@ -99,15 +105,24 @@ async function benchInWorld(
     baseline,
   });
   const interrupted = signal.aborted;
-  const finished = {
-    ...measured,
+  const { valid } = decideBench(measured);
+  const compared = await baseline.compare(measured, directory.path);
+  const isGated = options.failOn !== undefined;
+  const { exitCode, reason } = getBenchOutcome({ ...measured, valid, ...compared }, isGated);
+  const hasFailed = exitCode !== exitCodes.valid;
+  const saved = { ...measured, ...(hasFailed && { failedWith: { exitCode, reason } }) };
+  if (hasFailed) await tryWriteArtifacts(directory, [jsonArtifact(benchFile, saved)]);
+  const notDrawn = await renderReport(saved, directory, options.margin);
+  return {
+    ...saved,
     path: directory.path,
-    valid: decideBench(measured).valid,
-    ...(await baseline.compare(measured, directory.path)),
-    notDrawn: await renderReport(measured, directory, options.margin),
+    valid,
+    ...compared,
+    exitCode,
+    reason,
+    notDrawn,
     interrupted,
   };
-  return { ...finished, ...getBenchOutcome(finished, options.failOn !== undefined) };
 }
 
 function applyPreset(given: Given<typeof benchOptions>): ResolvedBenchOptions {

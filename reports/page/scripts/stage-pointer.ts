@@ -2,6 +2,10 @@ import type { Item, View } from './scene.ts';
 import { getBarBox, getArrowEnds } from './stage-geometry.ts';
 import type { StageActions, StageState } from './stage-state.ts';
 
+/** In pixels. A finger moves a little while it taps, and is less precise than a mouse. */
+const maxTapDistance = 8;
+const reach = { mouse: 7, touch: 20 };
+
 /**
  * Binds the pointer controls of a timeline or message diagram: dragging pans, and the wheel zooms
  * if the diagram has focus or Ctrl is held.
@@ -32,7 +36,12 @@ export function enableStagePointer(state: StageState, actions: StageActions): vo
     actions.show(dragged.fromS + shiftS, dragged.toS + shiftS);
   });
   const finish = (): void => void (dragged = null);
-  canvas.addEventListener('pointerup', finish);
+  // A finger does not hover, so a press that has not moved selects.
+  canvas.addEventListener('pointerup', (event) => {
+    const isTap = dragged !== null && Math.abs(event.clientX - dragged.x) <= maxTapDistance;
+    if (isTap && state.view !== null) actions.select(itemUnder(state, state.view, event));
+    finish();
+  });
   canvas.addEventListener('pointercancel', finish);
   canvas.addEventListener('dblclick', (event) => actions.zoom(0.4, timeAt(event)));
   canvas.addEventListener(
@@ -51,12 +60,12 @@ export function enableStagePointer(state: StageState, actions: StageActions): vo
   );
 }
 
-function itemUnder(state: StageState, view: View, event: MouseEvent): Item | undefined {
+function itemUnder(state: StageState, view: View, event: PointerEvent): Item | undefined {
   const { left, top } = state.canvas.getBoundingClientRect();
   const x = event.clientX - left;
   const y = event.clientY - top;
   let best: Item | undefined;
-  let minDistance = 7;
+  let minDistance = event.pointerType === 'touch' ? reach.touch : reach.mouse;
   for (const item of state.scene.items) {
     const distance = distanceTo(item, view, [x, y]);
     // On a tie, prefer the item drawn later, which is on top.

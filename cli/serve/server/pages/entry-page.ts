@@ -8,6 +8,7 @@ import { type CellTable, buildCellTable, formatMetricValue } from '../bench-metr
 import type { Entry } from '../entry.ts';
 import { formatEntryId, formatEntryUrl } from '../paths.ts';
 import type { Related } from '../related.ts';
+import { chooseColor } from '../../../../reports/verdict-marks.ts';
 import { renderLayout, renderVerdictMark, renderTime } from './layout.ts';
 import { describeEntry, hasMetrics } from './list-page.ts';
 
@@ -38,7 +39,7 @@ export function renderEntryPage({ entry, files, token }: EntryPage): string {
   );
   return renderLayout(
     { title: `${entry.valid ?? entry.state}: ${shorten(id, 120)}`, at: 'other' },
-    markup`<section class="verdict ${entry.valid ?? 'open'}">
+    markup`<section class="verdict ${entry.valid === null ? 'open' : chooseColor({ ...entry, valid: entry.valid })}">
 <p class="about small"><span class="value">${id}</span>, started ${renderTime(entry.startedAt)} UTC</p>
 <h1 class="value">${describeEntry(entry)}</h1>
 <p data-mark>${renderVerdictMark(entry)}</p>
@@ -66,8 +67,20 @@ function warnOfLinks({ kind, related }: Entry): string {
     : 'The report of its campaign refers to this run, and dtest needs it to replay that bug.';
 }
 
-function trendLink({ kind, systems: [system = ''], workloads: [workload = ''] }: Entry): Markup {
-  const query = new URLSearchParams({ kind, system, workload }).toString();
+/** The metrics of a benchmark name their cell, and the commonest of them may belong to other benchmarks. */
+function trendLink({
+  kind,
+  systems: [system = ''],
+  workloads: [workload = ''],
+  metrics,
+}: Entry): Markup {
+  const figure = Object.keys(metrics).find((name) => name.endsWith(' throughput'));
+  const query = new URLSearchParams({
+    kind,
+    system,
+    workload,
+    ...(figure !== undefined && { figure }),
+  }).toString();
   return markup`<a class="button" href="/trends?${query}">Trend</a>`;
 }
 

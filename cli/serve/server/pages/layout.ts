@@ -1,8 +1,8 @@
-import type { Validity } from '../../../../core/verdict/verdict.ts';
 import { formatStartTime } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { renderMark } from '../../../../reports/page/elements.ts';
-import { markVerdict } from '../../../../reports/verdict-marks.ts';
+import { markResult } from '../../../../reports/verdict-marks.ts';
+import type { Entry } from '../entry.ts';
 
 export interface LayoutOptions {
   readonly title: string;
@@ -42,21 +42,18 @@ ${content}
 }
 
 /** Renders a page with an error or other short message. */
-export function renderMessagePage(title: string, text: string): string {
+export function renderMessagePage(title: string, text: string, back?: string): string {
   return renderLayout(
     { title, at: 'other' },
-    markup`<section><h1>${title}</h1><p class="value">${text}</p><p><a href="/">All runs</a></p></section>`,
+    markup`<section><h1>${title}</h1><p class="value">${text}</p><p>${back !== undefined && markup`<a href="${back}">Back to the result</a> · `}<a href="/">All runs</a></p></section>`,
   );
 }
 
 /** Renders a verdict with a symbol, word and color, or the entry's state if it has no verdict. */
-export function renderVerdictMark(entry: {
-  readonly valid: Validity | null;
-  readonly state: string;
-}): Markup {
-  if (entry.valid !== null) return renderMark(markVerdict(entry.valid));
+export function renderVerdictMark(entry: Pick<Entry, 'valid' | 'exitCode' | 'state'>): Markup {
+  if (entry.valid !== null) return renderMark(markResult({ ...entry, valid: entry.valid }));
   return entry.state === 'running'
-    ? markup`<span class="mark">● running</span>`
+    ? markup`<span class="mark" data-running>● running</span>`
     : markup`<span class="mark faint">– ${entry.state}</span>`;
 }
 

@@ -35,7 +35,11 @@ select, input:not([type=checkbox]), .filters button, .filters a.button { min-hei
 .links { list-style: none; padding: 0; display: flex; flex-wrap: wrap; gap: 0.4rem 1.2rem; }
 .gallery { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(24rem, 100%), 1fr)); gap: 1rem; }
 .gallery img { width: 100%; height: auto; background: #fff; border: 1px solid var(--line); border-radius: 10px; }
+[data-live].invalid [data-show=verdict] { display: block; color: var(--bad); background: var(--bad-wash); border-left: 6px solid var(--bad); border-radius: 8px; padding: 0.6rem 0.9rem; }
+@media (max-width: 960px) { .trend text { font-size: 18px; } }
 @media (max-width: 640px) {
+  .trend text { font-size: 30px; } .trend .line { stroke-width: 4; }
+  .trend .point { transform: scale(2.5); transform-box: fill-box; transform-origin: center; }
   .entries thead { display: none; }
   .entries, .entries tbody { display: block; width: 100%; }
   .entries tr { display: grid; grid-template-columns: auto 1fr auto; gap: 0.1rem 0.7rem; padding: 0.5rem 0.8rem; border-top: 1px solid var(--line); }

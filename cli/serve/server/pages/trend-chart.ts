@@ -4,6 +4,7 @@ import { shorten } from '../../../../core/visible-text.ts';
 import { formatMetricValue } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';
 import { formatEntryUrl } from '../paths.ts';
+import { chooseColor } from '../../../../reports/verdict-marks.ts';
 
 export interface TrendPoint {
   readonly entry: Entry;
@@ -12,7 +13,8 @@ export interface TrendPoint {
 
 const width = 1000;
 const height = 340;
-const edge = { left: 84, right: 20, top: 20, bottom: 40 } as const;
+/** On a phone the picture shrinks, and its text is drawn larger. */
+const edge = { left: 140, right: 20, top: 24, bottom: 56 } as const;
 
 /**
  * Draws a metric across runs. Points are evenly spaced in time order, so that long gaps do not
@@ -36,7 +38,7 @@ export function drawTrendChart(points: readonly TrendPoint[], metric: string): M
     (
       valid,
     ) => markup`<li><svg class="trend-key" width="16" height="16" viewBox="-8 -8 16 16" aria-hidden="true">
-${shape(valid, 0, 0)}</svg>${valid ?? 'unknown, or not finished'}</li>`,
+${shape(valid, 0, 0)}</svg>${valid ?? 'unknown, not finished, or a limit missed'}</li>`,
   );
   return markup`<svg class="trend" viewBox="0 0 ${width} ${height}" role="group" aria-label="${shorten(metric, 80)} of ${points.length} runs, the oldest first">
 ${grid}
@@ -49,7 +51,7 @@ ${dates(points, x)}
 
 function drawPoint({ entry, value }: TrendPoint, metric: string, x: number, y: number): Markup {
   const label = `${formatStartTime(entry.startedAt)}, ${entry.valid ?? entry.state}: ${formatMetricValue(metric, value)}`;
-  return markup`<a href="${formatEntryUrl(entry)}" aria-label="${label}"><title>${label}</title>${shape(entry.valid, x, y)}</a>
+  return markup`<a href="${formatEntryUrl(entry)}" aria-label="${label}"><title>${label}</title>${shape(entry.valid && chooseColor({ ...entry, valid: entry.valid }), x, y)}</a>
 `;
 }
 

@@ -9,6 +9,25 @@ import type { LiveState } from '../../live.ts';
 
 const section = document.querySelector<HTMLElement>('[data-live]');
 if (section !== null) follow(section);
+const retryMs = 3000;
+if (document.querySelector('.entries [data-running]') !== null)
+  setTimeout(() => void refreshRows(), retryMs);
+
+/** Updates the rows of the list that are running, and leaves the reader's selection alone. */
+async function refreshRows(): Promise<void> {
+  const text = await fetch(location.href)
+    .then((response) => response.text())
+    .catch(() => '');
+  const fresh = [...new DOMParser().parseFromString(text, 'text/html').querySelectorAll('tr')];
+  const getAddress = (row: Element): string | null | undefined =>
+    row.querySelector('a')?.getAttribute('href');
+  for (const row of document.querySelectorAll('.entries tr:has([data-running])')) {
+    const cells = [...(fresh.find((each) => getAddress(each) === getAddress(row))?.cells ?? [])];
+    for (const [at, cell] of cells.entries()) if (at > 0) row.children[at]?.replaceWith(cell);
+  }
+  if (document.querySelector('.entries [data-running]') !== null)
+    setTimeout(() => void refreshRows(), retryMs);
+}
 
 /** Updates a live section from server-sent events until the run, benchmark or campaign ends. */
 function follow(section: HTMLElement): void {
@@ -17,13 +36,21 @@ function follow(section: HTMLElement): void {
     if (element !== null && element.textContent !== text) element.textContent = text;
   };
   const wasRunning = section.dataset.state === 'running';
-  const { title } = document;
   const showCard = (text: string): void => {
     const mark = document.querySelector('[data-mark] .mark');
     if (mark !== null) mark.textContent = text;
-    document.title = title.replace(/^\w+/u, text.slice(2));
+    document.title = document.title.replace(/^[^:]+/u, text.slice(2));
   };
   const source = new EventSource(section.dataset.live ?? '');
+  // A browser has few connections to one server, so a hidden tab gives its own back.
+  const pause = (): void => {
+    source.close();
+    document.addEventListener('visibilitychange', () => follow(section), { once: true });
+  };
+  const listening = new AbortController();
+  if (document.hidden) pause();
+  else
+    document.addEventListener('visibilitychange', pause, { once: true, signal: listening.signal });
   source.addEventListener('state', (event: MessageEvent<string>) => {
     const now = JSON.parse(event.data) as LiveState | LiveBench | LiveCampaign;
     for (const [name, text] of Object.entries(textsOf(now))) show(name, text);
@@ -42,12 +69,19 @@ function follow(section: HTMLElement): void {
   });
   source.addEventListener('end', (event: MessageEvent<string>) => {
     source.close();
+    listening.abort();
     if (wasRunning) location.replace(event.data);
   });
   // The browser tries again by itself, and the next state replaces this.
   source.addEventListener('error', () => {
     show('state', 'not known');
-    show('verdict', 'There is no connection to dtest serve, so these figures are out of date.');
+    const isRefused = source.readyState === EventSource.CLOSED;
+    show(
+      'verdict',
+      isRefused
+        ? 'dtest serve has too many live pages; close one, and reload this one.'
+        : 'There is no connection to dtest serve, so these figures are out of date.',
+    );
     if (wasRunning) showCard('– no connection');
   });
 }
