@@ -10,7 +10,7 @@ import { formatDuration } from './options/durations.ts';
 import { validateOptions } from './options/accept.ts';
 import { kubernetesOptions } from './options/kubernetes.ts';
 import type { Completed, Given } from '../core/options/option.ts';
-import { worldTraits } from '../core/cluster/world-traits.ts';
+import { getNodeKind } from '../core/cluster/world-traits.ts';
 import { storeOption } from './options/store.ts';
 import { runCheckerOptions } from './checker-options.ts';
 import {
@@ -26,13 +26,13 @@ import { defaultLoad } from './swarm-profiles.ts';
 import { defaultTimeMs } from './default-time.ts';
 import { formatValueSizes } from './value-sizes.ts';
 
-/** A simulation takes little time, and thresholds need undisturbed measurements of the whole run. */
+/** A simulated protocol takes little time, and thresholds need undisturbed measurements of the whole run. */
 export function mayStopEarly(plan: Plan): boolean {
-  const { world, ops, thresholds, failFast } = plan;
+  const { ops, thresholds, failFast } = plan;
   return (
     plan.timeMs === defaultTimeMs &&
     ops === 0 &&
-    !worldTraits[world].hasVirtualTime &&
+    getNodeKind(plan) !== 'protocol' &&
     thresholds.length === 0 &&
     failFast !== true
   );
@@ -395,17 +395,18 @@ export const runOptions = describeFallbacks({
   failFast: {
     kind: 'switch',
     group: 'Execution',
-    description: 'Stop at the first violation, also with --time or --ops and in the simulator.',
+    description:
+      'Stop at the first violation, also with --time or --ops and for a simulated protocol.',
     scope: 'run',
     campaign: 'none',
-    format: ({ failFast }) => failFast,
+    format: (plan) => plan.failFast === true || (plan.stopsEarly === true && !mayStopEarly(plan)),
   },
   fullRun: {
     kind: 'switch',
     excludes: ['failFast'],
     group: 'Execution',
     description:
-      'Continue after a violation. That is the default in the simulator, and with --time, --ops or --threshold.',
+      'Continue after a violation. That is the default for a simulated protocol, and with --time, --ops or --threshold.',
     scope: 'run',
     campaign: 'none',
     format: (plan) => mayStopEarly(plan) && plan.stopsEarly !== true,

@@ -21,7 +21,7 @@ import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from './options/durations.ts';
 import { toClientName } from '../systems/custom/clients/client-call.ts';
 import { UsageError } from '../core/failure.ts';
-import { worldTraits, getNodeKind } from '../core/cluster/world-traits.ts';
+import { getNodeKind, worldTraits } from '../core/cluster/world-traits.ts';
 import { assertLoadBalancerSupported } from '../worlds/load-balancer/compatibility.ts';
 import { acceptsDialect, listMissingOperations } from './registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from './registry/parts.ts';
@@ -142,8 +142,18 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   };
   const { planner } = getProcedure(workload);
   if (planner !== undefined) return planner.finishPlan(plan, system, options);
-  assertFailFastSupported(plan, createChecker(plan, workload));
-  return plan;
+  return planProgramStop(plan, createChecker(plan, workload), isFull);
+}
+
+/**
+ * A simulated program is as slow as a real one, so it too stops soon after a violation. With `--fail-fast`, it
+ * stops in the same way, which lets that flag repeat such a run although its command names a time.
+ */
+function planProgramStop(plan: Plan, checker: Checker, isFull: boolean): Plan {
+  assertFailFastSupported(plan, checker);
+  if (getNodeKind(plan) !== 'program' || !checker.isIrrevocable) return plan;
+  const stopsEarly = plan.failFast === true || (!isFull && plan.thresholds.length === 0);
+  return stopsEarly ? { ...plan, failFast: false, stopsEarly } : plan;
 }
 
 /** Returns the fields of a plan that determine what dtest can see of the nodes. */

@@ -16,6 +16,7 @@ export interface RunDirectory {
 
 export const historyFile = 'history.jsonl';
 export const planFile = 'test.json';
+export const systemCopyFile = 'system-file.txt';
 export const benchFile = 'bench.json';
 export const operationsFile = 'operations.jsonl';
 export const resultsFile = 'results.json';

@@ -28,6 +28,8 @@ const minPauseMs = 20;
 const nodeIntervalMs = 1000;
 /** The share of the run's time that periodic checks should take. */
 const checkingShare = 0.03;
+/** Virtual time cannot measure that share. With this growth of the intervals, all checks cost as much as three final ones. */
+const virtualGrowth = 0.5;
 
 /**
  * Watches the history and the nodes until `signal` aborts, if the plan may stop early. Calls
@@ -137,7 +139,8 @@ async function watchHistory(
     const costMs = recorder.nowNs() / 1e6 - startMs;
     if (costMs >= minPauseMs) pauses.push({ fromMs: startMs, toMs: startMs + costMs });
     if (isViolated) return true;
-    const usualMs = next === undefined ? startMs / 10 : 0;
+    const growth = worldTraits[plan.world].hasVirtualTime ? virtualGrowth : 0.1;
+    const usualMs = next === undefined ? growth * startMs : 0;
     intervalMs = Math.min(Math.max(usualMs, costMs / checkingShare), startMs);
   }
 }

@@ -170,6 +170,25 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     });
   });
 
+  it('ends its run soon, unless the project has a known bug behind which another may come', async () => {
+    build('DROP_ONE_IN=1');
+    const flags =
+      'campaign --systems ./journal.system.mts --rate 10 --keys 2 --swarm off --nemesis none --seeds 1 --workers 1';
+    const early = await json<CampaignSummary>(flags);
+    expect(early.virtualMs).toBeLessThan(10_000);
+    const { command, reason } = early.bugs[0]!.example!;
+    const whole = await json<{ reason: string }>(`${command.replace('dtest ', '')} --full-run`);
+    expect(whole.reason).toContain(reason);
+
+    const plan = { workload: 'rw', flags: {}, failures: 1, times: 2 };
+    const other = { schema: 2, title: 'other', status: 'known', identity: { failure: 'other' } };
+    write(
+      'dtest-bugs/other.json',
+      JSON.stringify({ ...other, system: './journal.system.mts', plan }),
+    );
+    expect((await json<CampaignSummary>(flags)).virtualMs).toBeGreaterThan(30_000);
+  });
+
   it('is shrunk to a run with its schedule', async () => {
     build('UNSYNCED');
     await campaign('--nemesis power:all --nemesis-interval 400ms --seeds 1..5 --fail-fast');

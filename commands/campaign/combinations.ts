@@ -8,6 +8,7 @@ import { findSystem } from '../../plan/registry/find-system.ts';
 import { type Parts, resolveParts } from '../../plan/registry/parts.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { Obligation } from '../../core/verdict/obligations.ts';
+import { planFullSimulation } from '../shared/bugs/project-bugs.ts';
 import { type Parent, chooseAncestors } from './breeding.ts';
 import { type KnownNeeds, chooseAvoidedClasses, planWithout } from './bugs/avoid-known.ts';
 import type { SeedShare } from './seed-shares.ts';
@@ -25,6 +26,8 @@ export interface Combination extends ProgramProfile {
   readonly date?: string | undefined;
   /** What the project's known bugs needed when the campaign began. Absent if no seed avoids one. */
   readonly knownNeeds?: KnownNeeds;
+  /** Set if the project had known bugs. A simulated run must then go on, because it may still show a new one. */
+  readonly hasKnownBugs?: true;
   /** See `Plan`. */
   readonly watchedLines?: readonly string[];
   /** Present if it runs only some of the seeds, and other workloads run the rest. */
@@ -91,7 +94,8 @@ export function bindPlanner(combination: Combination, parts: Parts): Planner {
       avoided.length === 0
         ? planWith(seed, options.nemesis)
         : planWithout(avoided, { ...options, ...parts }, (nemesis) => planWith(seed, nemesis));
-    return { ...plan, ...(watchedLines && { watchedLines }), ...(undeclared && { undeclared }) };
+    const whole = combination.hasKnownBugs === true ? planFullSimulation(plan) : plan;
+    return { ...whole, ...(watchedLines && { watchedLines }), ...(undeclared && { undeclared }) };
   };
   planFor(0);
   return { combination, parts, planFor };

@@ -20,7 +20,7 @@ import { type Candidate, findPlan } from './find-plan.ts';
 import type { MeasuredPlan } from '../shared/bugs/measured-plan.ts';
 import { type RememberChoices, defaultBudgets } from '../shared/bugs/options.ts';
 import { createOtherBugs } from './other-bugs.ts';
-import { watchLogLines } from '../shared/bugs/project-bugs.ts';
+import { planSearch } from '../shared/bugs/project-bugs.ts';
 import { type PlanFlags, type SeedPlanner, createSeedPlanner } from '../shared/bugs/seed-plan.ts';
 
 /** The progress of `remember`, reported after each run. */
@@ -79,7 +79,7 @@ export async function measureBug(
   await using simulating = createSimulatingPool({ signal });
   const pool: AttemptPool = kind === 'simulated' ? simulating : recording;
   const otherBugs = createOtherBugs(subject, recording);
-  const watch = (plan: Plan): Plan => watchLogLines(plan, [pattern, ...remembered]);
+  const watch = (plan: Plan): Plan => planSearch(plan, { bug: pattern, remembered });
   const onRun = (phase: RememberStep['phase'], { failures, times }: MeasuredPlan): void =>
     onProgress?.({ phase, runs: budget.runs(), failures, times });
   let { needs } = pattern;

@@ -61,6 +61,14 @@ export function describeCommits(saved: JsonObject, replayed: JsonObject): string
   ];
 }
 
+/** Says that the commit of a saved run is not the code that it tested, if it had edits. */
+export function describeUncommitted({ uncommitted }: JsonObject): string[] {
+  if (!Array.isArray(uncommitted) || uncommitted.length === 0) return [];
+  const names = uncommitted.slice(0, maxDifferences).map(String).join(', ');
+  const others = uncommitted.length > maxDifferences ? ' and other files' : '';
+  return [`that run had uncommitted edits in ${names}${others}`];
+}
+
 function nameDirectory(path: string): string {
   return path === '.' ? 'the working directory' : `the directory ${path}`;
 }

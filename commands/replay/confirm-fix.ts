@@ -8,6 +8,8 @@ import { runUntilPassed } from '../shared/bugs/run-until-passed.ts';
 import { defaultBudgets } from '../shared/bugs/options.ts';
 import { type RateContext, chooseRecordedRate } from './recorded-rate.ts';
 import { type Confirmation, createConfirmation } from '../shared/bugs/confirmation.ts';
+import { planSearch } from '../shared/bugs/project-bugs.ts';
+import { reportChecking } from '../shared/runs/saved-run.ts';
 import { type Repeater, completePlan } from './repeater.ts';
 
 /** What the runs after the repetitions have shown. */
@@ -50,8 +52,10 @@ export async function confirmFix(context: RateContext, repeater: Repeater): Prom
     if (result?.isAborted === true) aborted.set(plan, result.reason);
     return result;
   };
+  if (isSimulated) reportChecking(progress, source.plan, 'trying further seeds');
+  const planTurn = await rate.preparePlans();
   const { passes, runs, inconclusive, suspect } = await runUntilPassed({
-    planTurn: await rate.preparePlans(),
+    planTurn: (turn) => planSearch(planTurn(turn), followed),
     async attempt(plan) {
       const attempt = await run(plan);
       const outcome = attempt && judgeAttempt(attempt, followed);

@@ -7,11 +7,12 @@ import { type BugPattern, showsBug } from '../../diagnosis/bugs/matching.ts';
 import { type Recurrence, isRecurrence, sumRecurrences } from '../../runner/verdict/rates.ts';
 import { readResults } from '../shared/readers/read-results.ts';
 import { type SavedTest, readTest } from '../shared/readers/read-test.ts';
+import type { Json } from '../../core/json.ts';
 
 /**
- * Counts how often a failure recurred in `shrink` and in the unchanged replays of the store. dtest
- * cannot see every fix in a program, so replays after one may count too. That understates the evidence
- * for the fix, whereas selecting replays by their outcomes would overstate it.
+ * Counts how often a failure recurred in `shrink` and in the unchanged replays of the store. A program counts
+ * only if it is known to have the bug: it is that of the saved run, or has failed too. A fingerprint cannot show
+ * every fix, so replays after one may still count, which understates the evidence for that fix.
  */
 export async function findRecurrence(
   saved: SavedTest,
@@ -22,14 +23,17 @@ export async function findRecurrence(
   const { startedAt, plan, facts } = saved;
   const isReplay = (test: SavedTest): boolean =>
     test.facts.unchangedFrom === startedAt && test.plan.world === world;
-  const replays = await countRuns(saved, store, { world, bug, isWanted: isReplay });
+  const all = await listSamples(saved, store, { world, bug, isWanted: isReplay });
+  const failed = all.filter(({ hasFailed }) => hasFailed);
+  const broken = new Set([facts.fingerprint, ...failed.map(({ fingerprint }) => fingerprint)]);
+  const replays = countSamples(all.filter(({ fingerprint }) => broken.has(fingerprint)));
   const shrunk = world === plan.world && isRecurrence(facts.recurrence) ? [facts.recurrence] : [];
-  const all = sumRecurrences([replays, ...shrunk]);
-  return all.times === 0 ? undefined : all;
+  const sum = sumRecurrences([replays, ...shrunk]);
+  return sum.times === 0 ? undefined : sum;
 }
 
 /** Counts the runs of the same command with other seeds, such as those of a loop that ended at the saved one. */
-export function countEarlierSeeds(
+export async function countEarlierSeeds(
   saved: SavedTest,
   store: string,
   bug: BugPattern,
@@ -39,7 +43,9 @@ export function countEarlierSeeds(
     startedAt < saved.startedAt &&
     facts.replayOf === undefined &&
     removeSeed(command) === removeSeed(saved.command);
-  return countRuns(saved, store, { world: saved.plan.world, bug, isWanted: isSibling });
+  return countSamples(
+    await listSamples(saved, store, { world: saved.plan.world, bug, isWanted: isSibling }),
+  );
 }
 
 interface Selection {
@@ -49,13 +55,22 @@ interface Selection {
   readonly isWanted: (test: SavedTest) => boolean;
 }
 
-async function countRuns(
+interface Sample {
+  readonly hasFailed: boolean;
+  readonly fingerprint: Json | undefined;
+}
+
+function countSamples(samples: readonly Sample[]): Recurrence {
+  return { failures: samples.filter(({ hasFailed }) => hasFailed).length, times: samples.length };
+}
+
+async function listSamples(
   { name, plan }: SavedTest,
   store: string,
   { world, bug, isWanted }: Selection,
-): Promise<Recurrence> {
+): Promise<Sample[]> {
   const parent = join(store, basename(name));
-  const hasFailed = new Map<unknown, boolean>();
+  const samples = new Map<unknown, Sample>();
   for (const entry of (await readdir(parent).catch(() => [])).sort()) {
     const test = await readTest(join(parent, entry)).catch(() => null);
     if (test === null || !isWanted(test)) continue;
@@ -65,7 +80,8 @@ async function countRuns(
     if (results.valid === 'invalid' && bug !== undefined && !showsBug(results, bug)) continue;
     // A simulated seed is one sample however often it runs, and the saved one was chosen for failing.
     const id = worldTraits[world].isDeterministic ? test.plan.seed : entry;
-    if (id !== plan.seed && !hasFailed.has(id)) hasFailed.set(id, results.valid === 'invalid');
+    const sample = { hasFailed: results.valid === 'invalid', fingerprint: test.facts.fingerprint };
+    if (id !== plan.seed && !samples.has(id)) samples.set(id, sample);
   }
-  return { failures: [...hasFailed.values()].filter(Boolean).length, times: hasFailed.size };
+  return [...samples.values()];
 }

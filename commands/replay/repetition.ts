@@ -24,7 +24,7 @@ export function planRepetition(
 
   const { stopsEarly, failFast, world, operations: listed } = recorded.plan;
   const last = operations.at(-1);
-  const mayStop = (stopsEarly ?? failFast) && !worldTraits[world].hasVirtualTime && !listed;
+  const mayStop = (stopsEarly ?? (failFast && !worldTraits[world].hasVirtualTime)) && !listed;
   // A run that stops at a violation does not resume its workload.
   const endMs = mayStop && last && !last.stage ? last.atNs / 1e6 : Infinity;
   // Its replay must be able to pass without the faults that were due only after the violation.

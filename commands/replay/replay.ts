@@ -104,6 +104,8 @@ async function replayInWorld(
   const progress = { signal, onProgress, onNote };
   const source = await openSeries(run, options, chooseWorld, progress);
   const { saved, followed, losses, notes } = source;
+  // A difference may keep the nodes from starting, and the replay then has no result with these notes.
+  for (const note of notes) onNote?.(note);
   const replays =
     saved && followed
       ? await findRecurrence(saved.test, options.store, source.plan.world, followed.bug)

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { join } from 'node:path';
 import { UsageError } from '../../core/failure.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { mask, maskSecrets } from '../../core/secrets/mask.ts';
@@ -36,7 +37,7 @@ import { checkUnfinishedRun } from '../shared/runs/check-unfinished.ts';
 import { admitPlan } from '../shared/saved-data/saved-paths.ts';
 import { assertWorldSupported, whyWorldUnsupported } from '../../plan/worlds/compatibility.ts';
 import { type WorldChooser, chooseWorld } from '../../plan/worlds/worlds.ts';
-import { describeOtherProcessor } from './compare-inputs.ts';
+import { describeCommits, describeOtherProcessor, describeUncommitted } from './compare-inputs.ts';
 import { type Drop, moveToSystem, moveToWorld, removeUnsupportedFaults } from './convert-plan.ts';
 import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
 import { planRepetition, readRecordedRun } from './repetition.ts';
@@ -50,6 +51,10 @@ import { withScript } from '../../runner/shrink/plan-parts.ts';
 import { getProcedure } from '../../runner/procedure.ts';
 import { count } from '../../reports/format.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
+import { computeFingerprint } from '../../plan/fingerprint.ts';
+import { isFile } from '../../results/kinds.ts';
+import { systemCopyFile } from '../../results/run-directory.ts';
+import { describeCommit } from '../shared/saved-data/project.ts';
 
 /** The bug that a replay looks for. */
 export interface FollowedBug extends Target {
@@ -150,7 +155,7 @@ export async function openSaved(
       notes.push('this processor has other features than the one of that run');
   }
   const hasFileChanged = edited.length > 0 || otherProcessor !== undefined;
-  notes.push(...edited.map((what) => `${what} has changed since that run`));
+  if (!isOtherSystem) notes.push(...describeChangedCode(saved, system, edited));
   if (!isFinished(saved) && saved.isCopy !== true) notes.push('the saved run was aborted');
 
   const convert = async (own: Repetition): Promise<Repetition> => {
@@ -227,6 +232,30 @@ async function followBug(
   const coveringFile = findRemembered(remembered, addLogLines(bug, saved, remembered));
   const followed = { ...bug, logLine: coveringFile?.logLine };
   return { bug: followed, remembered, campaignRate: findOwnRate(rates), coveringFile };
+}
+
+/** Says how the code differs from that of a saved run. `edited` names what is known to have changed. */
+function describeChangedCode(
+  { test, directory }: SavedRun,
+  system: System,
+  edited: readonly string[],
+): string[] {
+  const { facts, plan } = test;
+  // A simulated run has recorded each file that it read, which says more than the fingerprint.
+  const isOtherProgram =
+    !worldTraits[plan.world].isDeterministic &&
+    facts.fingerprint !== undefined &&
+    facts.fingerprint !== computeFingerprint(system, plan);
+  const changed = edited.length === 0 && isOtherProgram ? ['the program'] : edited;
+  if (changed.length === 0) return [];
+  const copy = join(directory.path, systemCopyFile);
+  const hasEarlierText = listEditedSystemFile(plan, system).length > 0 && isFile(copy);
+  return [
+    ...changed.map((what) => `${what} has changed since that run`),
+    ...(hasEarlierText ? [`the system file of that run is in ${copy}`] : []),
+    ...describeCommits(facts, describeCommit()),
+    ...describeUncommitted(facts),
+  ];
 }
 
 function listEditedSystemFile({ systemFile }: Plan, { file }: System): string[] {

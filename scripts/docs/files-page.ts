@@ -14,6 +14,7 @@ export const directories: Readonly<Record<ResultKind, Directory>> = {
     path: 'store/<workload>-<system>/<timestamp>/',
     files: {
       'test.json': 'The plan, the environment, and the command that reproduces the run.',
+      'system-file.txt': 'The text of your system file, with its secrets masked.',
       'history.jsonl': '[The history](#historyjsonl).',
       'results.json': '[The verdict and its evidence](#resultsjson).',
       'report.html': 'The self-contained report.',

@@ -158,6 +158,7 @@ export const beyondGate: readonly string[] = [
     'bundled/server/fuzz',
     'bundled/server/host',
     'bundled/server/restart',
+    'cli/campaign/one-story',
     'commands/campaign/bugs/hidden-bugs',
     'commands/campaign/campaign',
     'commands/campaign/cluster-pool',

@@ -1,5 +1,5 @@
 import { createBudget } from '../../../plan/options/budget.ts';
-import { watchLogLines } from '../../shared/bugs/project-bugs.ts';
+import { planSearch } from '../../shared/bugs/project-bugs.ts';
 import { runUntilPassed } from '../../shared/bugs/run-until-passed.ts';
 import { type SeedPlanner, createSeedPlanner, withSettings } from '../../shared/bugs/seed-plan.ts';
 import { formatRunCommand } from '../../../plan/command-line.ts';
@@ -78,7 +78,10 @@ export async function runRegressionTest(
   };
   // If the fix was simply reverted, the remembered seed fails at once.
   const planTurn = (turn: number): Plan =>
-    watchLogLines(planFor(turn === 1 ? (file.plan.seed ?? base) : base + turn), scope.remembered);
+    planSearch(planFor(turn === 1 ? (file.plan.seed ?? base) : base + turn), {
+      bug: file,
+      remembered: scope.remembered,
+    });
   const budget = createBudget(String(share), signal);
   const shared = await runUntilPassed({
     planTurn,

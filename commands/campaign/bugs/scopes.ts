@@ -73,6 +73,7 @@ export async function applyKnownBugs(planners: readonly Planner[]): Promise<read
         nemesis.length > 0 &&
         (nemesisFile ?? nemesisSchedule) === undefined;
       applied[index] = extendPlanner(planner, {
+        ...(remembered.some(({ status }) => status === 'known') && { hasKnownBugs: true }),
         ...(canAvoid && { knownNeeds }),
         ...(watchedLines.length > 0 && { watchedLines }),
       });

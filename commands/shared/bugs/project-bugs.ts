@@ -16,6 +16,8 @@ import {
   mayBeSeveralBugs,
 } from '../../../diagnosis/bugs/matching.ts';
 import { isFile } from '../../../results/kinds.ts';
+import { worldTraits } from '../../../core/cluster/world-traits.ts';
+import type { Target } from '../../../diagnosis/bugs/attempts.ts';
 import { findBugDirectory, getBugDirectory, readBugDirectory } from './bug-directory.ts';
 import type { BugFile } from './bug-file.ts';
 import type { SeedPlan } from './seed-plan.ts';
@@ -80,6 +82,20 @@ export function listLogLines(bugs: readonly BugPattern[]): string[] {
 export function watchLogLines(plan: Plan, bugs: readonly BugPattern[]): Plan {
   const watchedLines = listLogLines(bugs);
   return watchedLines.length === 0 ? plan : { ...plan, watchedLines };
+}
+
+/** Returns a plan whose simulation goes on after a violation. */
+export function planFullSimulation(plan: Plan): Plan {
+  const { stopsEarly: _, ...full } = plan;
+  return worldTraits[plan.world].hasVirtualTime ? full : plan;
+}
+
+/** Prepares a plan for the search of one bug. A run that a known bug has ended could not count for it. */
+export function planSearch(plan: Plan, { bug, remembered }: Target): Plan {
+  const hasOtherKnown = remembered.some(
+    (each) => each.status === 'known' && formatPattern(each) !== formatPattern(bug),
+  );
+  return watchLogLines(hasOtherKnown ? planFullSimulation(plan) : plan, [bug, ...remembered]);
 }
 
 /** Names a system as a bug file does, without a path that is specific to one checkout. */

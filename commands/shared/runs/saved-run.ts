@@ -14,13 +14,14 @@ import {
   type RunDirectory,
   createRunDirectory,
   historyFile,
+  jsonArtifact,
   operationsFile,
   planFile,
   resultsFile,
-  jsonArtifact,
+  systemCopyFile,
+  tryWriteArtifacts,
   writeArtifacts,
   writeJson,
-  tryWriteArtifacts,
 } from '../../../results/run-directory.ts';
 import { markAsLocal } from '../../../results/local-mark.ts';
 import { type TestRecord, createTestRecord } from '../../../results/test-record.ts';
@@ -40,7 +41,7 @@ import { findCounterexample } from '../../../diagnosis/evidence/witness.ts';
 import type { WithStatusSamples, WithTimeline } from '../../../reports/records.ts';
 import { renderReports } from './render-reports.ts';
 import { withRecords } from './run-records.ts';
-import { describeCommit } from '../saved-data/project.ts';
+import { describeCommit, describeEdits } from '../saved-data/project.ts';
 import { makePortable } from '../saved-data/saved-paths.ts';
 import type { TestRequest } from '../../../plan/create-test.ts';
 import type { Obligation } from '../../../core/verdict/obligations.ts';
@@ -56,6 +57,8 @@ import { assertStartsWithoutCrash } from '../evaluate/simulate.ts';
 import { planProgram } from '../../../plan/program.ts';
 import type { SavedTest } from '../readers/read-test.ts';
 import { computeFingerprint } from '../../../plan/fingerprint.ts';
+import { readTextFile } from '../../../core/host/text-file.ts';
+import { isFile } from '../../../results/kinds.ts';
 
 export interface RunRequest extends TestRequest, Pick<JudgeListener, 'onSuspicion'> {
   readonly store: string;
@@ -199,7 +202,7 @@ export async function recordRun(
     request.onExecuted?.(recorded);
     const test = jsonArtifact(planFile, { ...describeTest(), facts: collectFacts(recorded) });
     // From here on, a full disk must not prevent the verdict from being shown.
-    problems.push(...(await tryWriteArtifacts(directory, [test])));
+    problems.push(...(await tryWriteArtifacts(directory, [test, ...copySystemFile(parts)])));
     await markAsLocal(directory.path, planFile);
     reportChecking(listener, plan);
     // Ctrl-C during the workload asks for a verdict on the partial history; only a second one cancels
@@ -268,10 +271,19 @@ function describeStart(plan: Plan, parts: Parts): Record<string, Json> {
   return {
     ...describeMachine(),
     ...describeCommit(),
+    // Git may run a project's filters, which is no further risk only if its system file has run.
+    ...(parts.system.file && describeEdits()),
     ...(fingerprint !== undefined && { fingerprint }),
     ...bugFacts(plan, parts),
     ...(warnings.length === 0 ? {} : { warnings: [...warnings] }),
   };
+}
+
+/** The copy is only for reading. It is made after the run, when all secrets are known. */
+function copySystemFile({ system: { file } }: Parts): Artifact[] {
+  if (file === undefined || !isFile(file.path)) return [];
+  const text = readTextFile(file.path);
+  return [{ path: systemCopyFile, content: maskSecrets(text) }];
 }
 
 /** Resolves with the masked results. Their exit code tells if they could not be written. */
@@ -310,7 +322,11 @@ function serializeOperations(operations: readonly PlannedOperation[]): Artifact 
 }
 
 /** Reports a step after the cluster has stopped. Without a message, it is the check of the history. */
-function reportChecking({ onProgress }: RunListener, { timeMs }: Plan, message?: string): void {
+export function reportChecking(
+  { onProgress }: RunListener,
+  { timeMs }: Plan,
+  message?: string,
+): void {
   onProgress?.({
     phase: 'checking',
     elapsedMs: timeMs,

@@ -53,6 +53,18 @@ export function describeCommit(): { readonly commit?: string } {
   return { commit };
 }
 
+/** A reader needs only a few to know what was being worked on. */
+const maxEditedFiles = 20;
+
+/** Returns the fact that lists the tracked files which differ from that commit, if any do. */
+export function describeEdits(): { readonly uncommitted?: string[] } {
+  const command = ['--no-optional-locks', 'status', '--porcelain', '-z', '--no-renames', '-uno'];
+  const entries = askGit(getCurrentProject(), command)?.split('\0').filter(Boolean) ?? [];
+  // Each entry begins with two letters for its state, and a space.
+  const uncommitted = entries.slice(0, maxEditedFiles).map((entry) => entry.slice(3));
+  return uncommitted.length === 0 ? {} : { uncommitted };
+}
+
 function askGit(project: string, command: readonly string[]): string | undefined {
   if (!existsSync(join(project, '.git'))) return undefined;
   return askHost(['git', project, ...command], () => runGit(project, command)) ?? undefined;
