@@ -10,6 +10,7 @@ import { findReproduction } from './reproduction.ts';
 import { type Records, type Scene, createScene } from './scene.ts';
 import { classifyFailure } from './failure-kind.ts';
 import { getVerdictEvidence } from './evidence/derive-evidence.ts';
+import { findOrigin } from './links/consequences.ts';
 
 /**
  * Lists one cause for each distinct violation, the earliest first. Returns undefined unless the verdict
@@ -21,11 +22,12 @@ export function findCauses(records: Records): Cause[] | undefined {
     const scene = createScene(records);
     if (scene === null) return undefined;
     const recording = new Recording(scene);
-    const causes = listLinkedViolations(scene, recording).map((each): Cause => {
+    const causes = listLinkedViolations(scene, recording).map((each, _, all): Cause => {
+      const follows = findOrigin(each, all)?.id;
       const call = findCauseCall(each, recording);
       const reproduction = findReproduction(each.scene.part);
       return {
-        violation: describeViolation(each),
+        violation: { ...describeViolation(each), ...(follows !== undefined && { follows }) },
         link: each.link,
         ...(call && { calls: [call] }),
         ...(reproduction && each.finding === undefined && { reproduction }),
@@ -33,7 +35,8 @@ export function findCauses(records: Records): Cause[] | undefined {
     });
     const alike = Map.groupBy(
       causes,
-      (cause) => `${cause.violation.signature}\n${describeCause(cause)}`,
+      (cause) =>
+        `${cause.violation.signature}\n${describeCause(cause)}\n${cause.violation.follows}`,
     );
     return [...alike.values()].flatMap((same) => same.slice(0, 1));
   } catch {
@@ -54,6 +57,7 @@ function describeViolation(violation: LinkedViolation): CauseViolation {
     ...(finding?.unreadSignal !== undefined && { unreadSignal: finding.unreadSignal }),
     summary,
     atNs: Number.isFinite(atNs) ? atNs : null,
+    ...(violation.firstAtNs !== undefined && { firstAtNs: violation.firstAtNs }),
     ...(node !== undefined && { node }),
   };
   if (finding !== undefined && finding.kind !== 'anomaly') return { kind: finding.kind, ...seen };

@@ -29,7 +29,10 @@ async function expectOneStory(flags: string) {
   expect(results.witness?.summary).toBe(violation);
   expect(results.causes?.[0]?.violation.summary).toBe(violation);
   // The row leaves out the name of the anomaly, which the title has.
-  const [start = '', end = ''] = findPart(flatten(stdout), / seen in seed \d+: (.*?) cause /u).split('…');
+  const [start = '', end = ''] = findPart(
+    flatten(stdout),
+    / seen in seed \d+: (.*?) cause /u,
+  ).split('…');
   expect(violation).toMatch(new RegExp(`^${RegExp.escape(start)}.*${RegExp.escape(end)}$`, 'u'));
   const headlines = [
     findPart(flatten(replayed.stdout), /INVALID (.*?) \d+\. /u),

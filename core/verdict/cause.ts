@@ -95,6 +95,10 @@ export type CauseViolation = {
   readonly signature: string;
   /** Set if it counts as a bug also after another wrong result, and not as a consequence of that one. */
   readonly isIndependent?: true;
+  /** The `id` of the crash or the logged failure from which it follows. Absent if there is none. */
+  readonly follows?: string;
+  /** Present if the run had an earlier example of the same anomaly, for which this one stands. */
+  readonly firstAtNs?: number;
   /** Set if it breaks a rule that has a name: an invariant, a custom checker, a pattern of the logs, or a detector's. */
   readonly isRule?: true | undefined;
   /** See `RunFinding`. */

@@ -34,7 +34,7 @@ export interface ShownBug extends Bug {
   readonly symptom?: BugSymptom;
   /** See `BugPattern`. Present for an independent wrong result, which another run may show only as a consequence. */
   readonly symptoms?: readonly BugSymptom[];
-  /** The signatures of the wrong results that followed it. Absent if there are none. */
+  /** The signatures of the violations that follow from it. Absent if there are none. */
   readonly consequences?: readonly string[];
 }
 
@@ -63,35 +63,41 @@ export function listBugs(results: Judged): readonly RunBug[] {
 }
 
 function listExplainedBugs(causes: readonly Cause[], results: Judged): RunBug[] {
-  const first = causes.find(
-    ({ violation }) => isWrongResult(violation) || violation.hasLostData === true,
-  );
-  // A rule of the user has no time, or names its own mistake, so it is never taken for a consequence.
-  const consequences = causes.filter(
-    ({ violation }) =>
-      violation !== first?.violation &&
-      isWrongResult(violation) &&
-      violation.isRule !== true &&
-      violation.isIndependent !== true,
-  );
-  const bugs = causes
-    .filter((cause) => !consequences.includes(cause))
-    .map((cause): RunBug => {
+  const bugs = [...Map.groupBy(causes, (cause) => findRoot(cause, causes))].map(
+    ([cause, group]): RunBug => {
       const bug = identifyCause(cause);
       const symptom = describeSymptom(cause);
-      const { atNs, unreadSignal, isIndependent } = cause.violation;
-      const later = cause === first ? consequences.map(({ violation }) => violation.signature) : [];
+      const { atNs, firstAtNs = atNs, unreadSignal, isIndependent } = cause.violation;
+      const later = group
+        .filter((each) => each !== cause)
+        .map(({ violation }) => violation.signature);
       return {
         ...bug,
-        ...describeCircumstances(results, atNs, cause.violation),
+        ...describeCircumstances(results, firstAtNs, { ...cause.violation, atNs: firstAtNs }),
         ...(unreadSignal !== undefined && { unreadSignal }),
         ...(symptom && { symptom }),
         ...(symptom && isIndependent && bug.isApproximate && { symptoms: [symptom] }),
         ...(later.length > 0 && { consequences: [...new Set(later)] }),
         ...locateCause(cause),
       };
-    });
+    },
+  );
   return listDistinct(bugs);
+}
+
+/** Returns the earlier cause of which this one is a consequence, or else itself. */
+function findRoot(cause: Cause, causes: readonly Cause[]): Cause {
+  const { violation } = cause;
+  const earlier = causes.slice(0, causes.indexOf(cause));
+  // A rule of the user has no time, or names its own mistake, so it is never taken for a consequence.
+  const canFollowWrongResult =
+    isWrongResult(violation) && violation.isRule !== true && violation.isIndependent !== true;
+  const origin =
+    earlier.find(
+      ({ violation: each }) =>
+        canFollowWrongResult && (isWrongResult(each) || each.hasLostData === true),
+    ) ?? earlier.find(({ violation: { id } }) => id !== undefined && id === violation.follows);
+  return origin === undefined ? cause : findRoot(origin, causes);
 }
 
 function locateCause(cause: Cause): Pick<RunBug, 'cause' | 'summary' | 'atNs'> {
