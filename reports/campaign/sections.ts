@@ -57,7 +57,7 @@ export function verdictSection(summary: CampaignSummary): Markup {
 ${plural(combinations.length, 'combination')}, started ${summary.startedAt}</p>
 <h1><span class="word">${formatVerdictTitle(summary)}</span></h1>
 <p class="reason value">${clip(reason, 2000)}</p>
-<div class="command">${renderCodeBlock(summary.command, 4000)}</div>
+<div class="command">${renderCommandLine(summary.command)}</div>
 ${tiles}
 </section>`;
 }

@@ -66,7 +66,7 @@ export function renderSelect(
 /** The columns that identify an entry in a table. */
 export const entryColumns: readonly Column<Entry>[] = [
   { title: 'started (UTC)', kind: 'label', cell: (entry) => ({ html: renderLink(entry) }) },
-  { title: 'verdict', kind: 'label', cell: (entry) => ({ html: renderVerdictMark(entry) }) },
+  { title: 'verdict', className: 'outcome', cell: (entry) => ({ html: renderVerdictMark(entry) }) },
   { title: 'what', kind: 'text', className: 'what', cell: describeEntry },
 ];
 

@@ -32,6 +32,7 @@ select, input:not([type=checkbox]), .filters button, .filters a.button { min-hei
 .trend .point { fill: var(--placed); stroke: var(--paper); stroke-width: 1; }
 .trend .point.invalid { fill: var(--bad); } .trend .point.unknown { fill: var(--unsure); }
 .trend a:focus { outline: none; } .trend a:focus .point, .trend a:hover .point { stroke: var(--ink); stroke-width: 3; }
+.outcome { min-width: 8rem; }
 .links { list-style: none; padding: 0; display: flex; flex-wrap: wrap; gap: 0.4rem 1.2rem; }
 .gallery { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(24rem, 100%), 1fr)); gap: 1rem; }
 .gallery img { width: 100%; height: auto; background: #fff; border: 1px solid var(--line); border-radius: 10px; }
@@ -46,6 +47,7 @@ select, input:not([type=checkbox]), .filters button, .filters a.button { min-hei
   .entries td, .entries th { display: block; border: 0; padding: 0; text-align: left; min-width: 0; }
   .entries .reason { white-space: normal; grid-column: 2 / -1; max-width: none; }
   .entries .figure, .entries .what { grid-column: 2 / -1; }
+  .entries .outcome { width: max-content; max-width: 8rem; }
   .entries .optional { display: none; }
 }
 `;
