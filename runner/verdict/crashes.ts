@@ -29,6 +29,7 @@ import {
   reportsFailedAssertion,
 } from '../logs/last-words.ts';
 import { type LineOrigin, describeOrigin } from '../logs/line-times.ts';
+import { maxExcerptLines } from '../logs/uncaught-exceptions.ts';
 import { type IncarnationSpan, hasStarted } from './incarnation-spans.ts';
 import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { findCrashingFunction, findThrowingFunction } from '../logs/stacks.ts';
