@@ -66,6 +66,7 @@ it('the shortest failing run of an experiment is the example, and can confirm a 
   );
   const { plan } = JSON.parse(read(path, 'test.json')) as { plan: Plan };
   expect(plan.cut).toBeDefined();
+  expect(summary.bugs[0]).not.toHaveProperty('otherExamples');
   expect((await json<CampaignSummary>('merge', summary.path)).bugs).toMatchObject([
     { example: { path: expect.stringContaining(path) as string } },
   ]);

@@ -90,10 +90,11 @@ function summarizeGroup(group: BugGroup, input: BugInput, commandOf: CommandOf):
   const [best, path] = saved[0] ?? [mildest, null];
   const { title, identity } = best.bug;
   const isApproximate = uncertainRuns > 0 || (best.bug.isApproximate && !file?.logLine) === true;
-  const otherExamples = listOtherVarieties(varieties, best).map((occurrence) => {
-    const [, savedPath = null] = saved.find(([{ line }]) => line === occurrence.line) ?? [];
-    return createExample(occurrence, savedPath, commandOf);
-  });
+  // A whole run follows its shortened one, and the varieties are those of whole runs.
+  const findWhole = ({ line }: Occurrence) => saved.findLast(([each]) => each.line === line);
+  const otherExamples = listOtherVarieties(varieties, findWhole(best)?.[0] ?? best).map((each) =>
+    createExample(each, findWhole(each)?.[1] ?? null, commandOf),
+  );
   return {
     ...(file === undefined
       ? { status: 'new', title, identity, ...describeScope(scope, input), count: runs }
