@@ -25,7 +25,11 @@ import type { Links } from './links/links.ts';
 /** Returns undefined if there is neither an experiment nor a stack. */
 export function createLead(violation: LinkedViolation): Lead | undefined {
   const { experiment, calls = [] } = violation.saved ?? {};
-  const stacks = [...describeLockHolder(violation.finding), ...calls.flatMap(describeCallStack)];
+  const stacks = [
+    ...describeAccesses(violation.finding),
+    ...describeLockHolder(violation.finding),
+    ...calls.flatMap(describeCallStack),
+  ];
   if (experiment === undefined && stacks.length === 0) return undefined;
   const paragraphs = experiment === undefined ? [] : describeExperiment(experiment, violation);
   return { paragraphs, stacks };
@@ -154,6 +158,15 @@ function describeCallStack(call: CauseCall): LeadStack | [] {
   const { stack = [] } = call;
   if (stack.length === 0) return [];
   return { title: `O${describeCauseCall(call).slice(1)}`, stack: formatFrames(stack) };
+}
+
+function describeAccesses(finding: RunFinding | undefined): LeadStack[] {
+  // UBSan names only a line, which the headline has.
+  const accesses = (finding?.report?.accesses ?? []).filter(({ stack }) => stack[0]?.name !== '');
+  return accesses.map(({ action, stack }) => ({
+    title: `The ${action || 'access'} on ${finding?.node}`,
+    stack: formatFrames(stack),
+  }));
 }
 
 function describeLockHolder(finding: RunFinding | undefined): LeadStack[] {
