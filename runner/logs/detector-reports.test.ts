@@ -158,6 +158,15 @@ describe("a detector's report", () => {
     expect(await judgeLog(useAfterFree, {}, [crash])).toEqual([]);
   });
 
+  it('that a process has survived does not take the place of its last words', () => {
+    const words = 'cannot sync: Input/output error';
+    const log = `${words}\n${threadRace}ThreadSanitizer: reported 1 warnings\n`;
+    expect(observeExit({ log, code: 66 })).toMatchObject({
+      cause: words,
+      seen: { manner: 'exit', namesDiskError: true },
+    });
+  });
+
   it.each([
     [threadRace, 66, true],
     [overflow, 1, true],

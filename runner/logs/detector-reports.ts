@@ -3,7 +3,7 @@
 import type { StackFrame } from '../../core/simulation/stacks.ts';
 import type { DetectorReport, ReportedAccess } from '../../core/verdict/detector-report.ts';
 import { isOwnLine } from './last-words.ts';
-import { maxReportLines } from './uncaught-exceptions.ts';
+import { maxReportLines, splitLog } from './uncaught-exceptions.ts';
 
 /** A report with its place among the normalized lines of a log. */
 export interface LoggedReport extends DetectorReport {
@@ -166,6 +166,23 @@ function parseNativeFrame(line: string): StackFrame | undefined {
     location: source === '<null>' ? binary.replace(/^.*\//, '') : source,
     origin: isOfRuntime ? 'runtime' : 'library',
   };
+}
+
+/** A detector counts its reports when the program exits by itself. */
+const finalCount = /^ThreadSanitizer: reported \d+ warnings$|^Found \d+ data race\(s\)$/;
+
+/** Removes the reports that a process has survived, which would pass for its last words. */
+export function omitReports(log: string): string {
+  const lines = splitLog(log);
+  const reports = findDetectorReports(lines).filter(({ isComplete }) => isComplete);
+  const isOfDetector = (line: string, at: number): boolean =>
+    finalCount.test(line) ||
+    (reports.length > 0 && endsReport(line)) ||
+    reports.some((report) => report.at <= at && at < report.end);
+  return log
+    .split('\n')
+    .filter((_, at) => !isOfDetector(lines[at] ?? '', at))
+    .join('\n');
 }
 
 /**

@@ -33,7 +33,7 @@ import { maxExcerptLines } from '../logs/uncaught-exceptions.ts';
 import { type IncarnationSpan, hasStarted } from './incarnation-spans.ts';
 import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { findCrashingFunction, findThrowingFunction } from '../logs/stacks.ts';
-import { findFatalReport } from '../logs/detector-reports.ts';
+import { findFatalReport, omitReports } from '../logs/detector-reports.ts';
 import { classifyReport, describeReport } from '../logs/detector-findings.ts';
 import { type DetectorReport } from '../../core/verdict/detector-report.ts';
 
@@ -95,9 +95,18 @@ export function observeExits(incarnation: IncarnationSpan): ObservedCrash[] {
   return endings.map((ending) => observeEnding(incarnation, ending));
 }
 
-function observeEnding(incarnation: IncarnationSpan, { exit, ...ending }: Ending): ObservedCrash {
-  const detected = observeDetectedEnding(incarnation, { exit, ...ending });
-  if (detected !== undefined) return detected;
+function observeEnding(incarnation: IncarnationSpan, ending: Ending): ObservedCrash {
+  const { exit } = ending;
+  return (
+    observeDetectedEnding(incarnation, ending) ??
+    observeOwnEnding(incarnation, { ...ending, exit: { ...exit, log: omitReports(exit.log) } })
+  );
+}
+
+function observeOwnEnding(
+  incarnation: IncarnationSpan,
+  { exit, ...ending }: Ending,
+): ObservedCrash {
   const { node, startNs, respondedNs, gaps } = incarnation;
   const { code, signal, failedCall, workAfterFailedCall, stack = [] } = exit;
   const lines = splitLog(exit.log).filter((line) => line !== '');
