@@ -72,7 +72,7 @@ it.for([
   mkdirSync(join(project, 'sockets'));
   writeFileSync(join(project, 'notes'), 'mine');
   await listen({ path: join(project, 'sockets/own') });
-  const volumes = ['./sockets:/sockets:ro', './notes:/notes'];
+  const volumes = ['./sockets:/sockets:ro', './notes:/notes', '/etc/localtime:/etc/localtime:ro'];
   await using cluster = await start(project, isIsolated, { volumes });
   const gateway = gatewayOf(cluster.facts.subnet as string);
   const port = await listen({ host: gateway, port: 0 });

@@ -160,8 +160,12 @@ export async function createSystemContainer(
   let current = system.getProgram('first');
   let container = await docker.createContainer(toOptions(current));
   const containers = [container];
-  const put = async (entries: readonly TarEntry[]): Promise<unknown> =>
-    container.putArchive(await createTar(entries), { path: dirname(dataDir) });
+  // Some engines refuse to copy into a container that has a mount on a link, as on /etc/localtime.
+  let porter: Promise<Docker.Container> | undefined;
+  const put = async (entries: readonly TarEntry[]): Promise<unknown> => {
+    porter ??= createPorter(docker, spec, system.mounts);
+    return (await porter).putArchive(await createTar(entries), { path: dirname(dataDir) });
+  };
   // A third-party image may run as any user, and a new volume belongs to root. A volume that is also mounted
   // elsewhere keeps the owner and the mode that its contents came with.
   const isMountedOnce = system.mounts.volumes.every(
@@ -194,15 +198,34 @@ export async function createSystemContainer(
   };
 }
 
+/** Creates a container that has only the mount of a node's data directory, and is never started. */
+function createPorter(
+  docker: Docker,
+  spec: PodSpec,
+  mounts: PreparedMounts,
+): Promise<Docker.Container> {
+  return docker.createContainer({
+    Image: spec.helperImage,
+    Labels: spec.labels,
+    HostConfig: { NetworkMode: 'none', Mounts: listVolumes(spec, mounts).filter(isDataDir) },
+  });
+}
+
+function listVolumes(spec: PodSpec, { volumes }: PreparedMounts): Docker.MountSettings[] {
+  const dataVolume = { Type: 'volume', Source: dataVolumeName(spec), Target: dataDir } as const;
+  return volumes.some(isDataDir) ? [...volumes] : [dataVolume, ...volumes];
+}
+
+function isDataDir({ Target: target }: Docker.MountSettings): boolean {
+  return target === dataDir;
+}
+
 function toSystemOptions(
   spec: PodSpec,
   holder: Holder,
   system: SystemSpec,
   { command: [program, ...args], environment }: Program,
 ): Docker.ContainerCreateOptions {
-  const { binds, volumes } = system.mounts;
-  const dataVolume = { Type: 'volume', Source: dataVolumeName(spec), Target: dataDir } as const;
-  const isDataDirTaken = volumes.some(({ Target: target }) => target === dataDir);
   return {
     name: system.name,
     Image: system.image,
@@ -215,8 +238,8 @@ function toSystemOptions(
       NetworkMode: `container:${holder.container.id}`,
       // As PID 1, Node.js would ignore SIGTERM and would not reap zombies.
       Init: system.container?.hasInit ?? true,
-      Binds: [...binds],
-      Mounts: isDataDirTaken ? [...volumes] : [dataVolume, ...volumes],
+      Binds: [...system.mounts.binds],
+      Mounts: listVolumes(spec, system.mounts),
       LogConfig: { Type: 'json-file', Config: logFiles },
       ...(system.dropCapabilities ? { CapDrop: ['ALL'], SecurityOpt: ['no-new-privileges'] } : {}),
     },
