@@ -94,7 +94,7 @@ export interface Trial {
 
 export interface TrialResult {
   readonly came: string;
-  readonly result: 'good' | 'wrong';
+  readonly result: 'good' | 'wrong' | 'unclear';
   readonly exchanges?: readonly RawExchange[];
   readonly next?: string;
 }

@@ -6,7 +6,7 @@ import { shorten } from '../core/visible-text.ts';
 import { count, plural } from '../reports/format.ts';
 import type { Execution } from '../runner/execution.ts';
 import type { Trial, TrialResult } from '../runner/procedure.ts';
-import { type Exchange, getCompleteTranscript } from './observations/transcript.ts';
+import { type Exchange, getCompleteTranscript, hasTranscript } from './observations/transcript.ts';
 import { perform } from './perform/phases.ts';
 import { listAcceptedOperations } from './judge/gaps.ts';
 
@@ -20,10 +20,14 @@ export const trial: Trial = {
 
 function assess(execution: Execution): TrialResult {
   const transcript = getCompleteTranscript(execution);
-  if (typeof transcript === 'string') return { came: transcript, result: 'wrong' };
+  if (typeof transcript === 'string')
+    return { came: transcript, result: execution.cutShort === null ? 'wrong' : 'unclear' };
   const accepted = listAcceptedOperations(transcript);
   const sent = Map.groupBy(listWrites(transcript.steps), ({ operation }) => operation);
-  const came = `${count(accepted.size)} of ${plural(sent.size, 'write operation')} were accepted`;
+  const total = (hasTranscript(execution) ? execution.scope?.focus.length : undefined) ?? sent.size;
+  const unsent =
+    total > sent.size ? `; the time did not suffice to send ${count(total - sent.size)}` : '';
+  const came = `${count(accepted.size)} of ${plural(total, 'write operation')} were accepted${unsent}`;
   const result = accepted.size === 0 ? 'wrong' : 'good';
   const exchanges = [...sent]
     .filter(([operation]) => !accepted.has(operation))

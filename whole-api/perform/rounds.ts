@@ -20,14 +20,11 @@ const longPauseShares = { alone: 0.5, cluster: 0.02 };
 /** A crash that waits for a long request falls back to any request after this many writes. */
 const maxArmedWrites = 100;
 const roundsBeforeCrash = 3;
-/**
- * How often each missed write is tried, because it may need the object of a later one, and the share of
- * the writes that may stay missed.
- */
-const efforts = {
-  test: { turns: 3, missedShare: 0.5 },
-  trial: { turns: 8, missedShare: 0 },
-};
+/** A missed write may need the object of another one, which comes after it. */
+const turnsForMissed = 3;
+/** A trial retries more in each turn, so that it reaches every operation of a large API within its time. */
+const retriesOfTrial = [1, 3, 8, 8, 8, 8, 8, 8];
+const maxTrialMs = 60_000;
 /** The share of crashes that wait for a long request. */
 const longShare = 0.9;
 /** The faults that restart a process without needing anything else. */
@@ -94,10 +91,18 @@ export class Rounds {
     }
   }
 
-  /** Sends only writes, until each operation was accepted or seems hopeless. */
+  /** Sends only writes, until each operation was accepted or seems hopeless, or the time is over. */
   async tryEachWrite(): Promise<void> {
+    const { recorder } = this.#run;
+    const endNs = recorder.nowNs() + maxTrialMs * 1e6;
     await this.#source.listFirstReads();
-    await this.#writeMissed(this.#write, efforts.trial);
+    for (const maxRetries of retriesOfTrial) {
+      for (const operation of this.#listNextWrites()) {
+        const isDone = this.#source.listMissed().length === 0 || recorder.nowNs() > endNs;
+        if (isDone || !this.#mayWrite()) return;
+        await this.#source.write(this.#write, operation, maxRetries);
+      }
+    }
   }
 
   async #compare(fault: ScriptedFault | undefined, isLast: boolean): Promise<void> {
@@ -195,18 +200,20 @@ export class Rounds {
     }
   }
 
-  /** An operation must not count as refused only because the run never drew it. */
-  async #writeMissed(send: Send, { turns, missedShare } = efforts.test): Promise<void> {
-    const isDone = (): boolean =>
-      this.#source.listMissed().length <= missedShare * this.listFocus().length ||
-      !this.#mayWrite();
-    for (let turn = 0; turn < turns; turn++) {
-      // A deletion may have removed the objects that the missed writes need.
-      for (const operation of [...this.#source.listCreators(), ...this.#source.listMissed()]) {
-        if (isDone()) return;
+  /** A run that misses most of its writes is no pass, so that must not happen only because it never drew them. */
+  async #writeMissed(send: Send): Promise<void> {
+    for (let turn = 0; turn < turnsForMissed; turn++) {
+      for (const operation of this.#listNextWrites()) {
+        const hasEnough = 2 * this.#source.listMissed().length <= this.listFocus().length;
+        if (hasEnough || !this.#mayWrite()) return;
         await this.#source.write(send, operation);
       }
     }
+  }
+
+  /** A deletion may have removed the objects that the missed writes need. */
+  #listNextWrites(): ApiOperation[] {
+    return [...this.#source.listCreators(), ...this.#source.listMissed()];
   }
 
   #mayWrite(): boolean {

@@ -26,6 +26,7 @@ import {
   defaultSettleMs,
   repeatAfterMs,
 } from './reader.ts';
+import { CredentialWatch } from './credentials.ts';
 
 /** A background job may need much longer to restore a value. Without `--settle`, it gets this long. */
 const catchUpMs = { virtual: 180_000, real: 30_000 };
@@ -40,6 +41,7 @@ export class Sequence implements Disposable {
   readonly #reader: Reader;
   readonly #driver: ApiDriver;
   readonly #nodes: readonly Node[];
+  readonly #credentials = new CredentialWatch();
   readonly #steps: Step[] = [];
   readonly #durationsMs = new Map<number, number>();
   readonly #faults = new Map<number, string>();
@@ -180,6 +182,8 @@ export class Sequence implements Disposable {
     const node = this.getWriter();
     const answer = await this.requester.send(node, write, 'write');
     this.requester.keep(write, [answer]);
+    const lockout = this.#credentials.add(write.operation, answer);
+    if (lockout !== undefined) throw new ClusterFailure(lockout);
     if (answer.status !== 0 || mayCrash) return;
     await this.#reader.pause(repeatAfterMs);
     if (!(await node.isRunning()))

@@ -20,7 +20,7 @@ const maxWritesInFocus = 20;
 /** The share of accepted writes that are repeated with another value. */
 const variedShare = 0.2;
 const maxReads = 120;
-const maxRetries = 8;
+const usualRetries = 8;
 
 export interface RequestOptions {
   /** Whether no operation of the run's groups is favored. Default: false. */
@@ -69,11 +69,15 @@ export class RequestSource {
     return this.#focus.map(({ name }) => name);
   }
 
-  /** Lists the writes of the run's groups that were never accepted, with the deletions last. */
+  /** Lists the writes of the run's groups that were never accepted, with parents first and deletions last. */
   listMissed(): ApiOperation[] {
     return this.#focus
       .filter((each) => (this.#counts.get(each)?.accepted ?? 0) === 0)
-      .sort((one, other) => Number(isDeletion(one)) - Number(isDeletion(other)));
+      .sort(
+        (one, other) =>
+          Number(isDeletion(one)) - Number(isDeletion(other)) ||
+          countParents(one) - countParents(other),
+      );
   }
 
   /** Lists the writes that have returned a new identifier, in the order of their first success. */
@@ -87,7 +91,7 @@ export class RequestSource {
   }
 
   /** Sends a write, and sometimes variations of it. Resolves with whether it was accepted. */
-  async write(send: Send, wanted?: ApiOperation): Promise<boolean> {
+  async write(send: Send, wanted?: ApiOperation, maxRetries = usualRetries): Promise<boolean> {
     const first = wanted === undefined ? this.#drawWrite() : this.#arguments.draw(wanted, 0.2);
     if (first === undefined || !this.#weights.has(first.operation)) return false;
     const { operation } = first;
@@ -95,7 +99,7 @@ export class RequestSource {
     // Refusals teach nothing until one request has been accepted, and a plain one has the best chance.
     for (let turn = 0; !(await this.#send(draft, send, turn > 0)); turn++) {
       const { accepted = 0 } = this.#counts.get(operation) ?? {};
-      if (accepted === 0 && turn === 1)
+      if (accepted === 0 && turn === Math.min(1, maxRetries - 1))
         await this.#lookUp(selectLookups(operation, this.#listReads()));
       draft = this.#arguments.draw(operation, 0);
       const isHopeless = draft.isPremature || !this.#weights.has(operation);
@@ -232,6 +236,10 @@ export class RequestSource {
 
 function isDeletion({ name }: ApiOperation): boolean {
   return name.startsWith('DELETE ');
+}
+
+function countParents({ path }: ApiOperation): number {
+  return path.filter((segment) => segment.includes('{}')).length;
 }
 
 function toRequest({ operation, args }: Draft): ApiRequest {
