@@ -59,6 +59,8 @@ describe.skipIf(!isLinux() || isArm64 || !isInstalled('go'))('a campaign of a Go
   it('passes with a known race after an edit, and fails with another one beside it', async () => {
     const titles = ['data race in main.serve `requests++`'];
     expect(await runCampaign('requests')).toMatchObject({ exitCode: 1, invalid: 2, titles });
+    const story = readFileSync(join(cwd, 'store/latest/summary.md'), 'utf8');
+    expect(story).toContain('The previous write on n1');
     expect((await dtest('requests', ['remember', 'store/latest', '--budget', '12'])).exitCode).toBe(
       0,
     );
