@@ -8,6 +8,12 @@ import (
 // The register of a call's second result keeps this argument.
 const simSecondResult = 2
 
+func simTrapDetector() {
+	if raceenabled {
+		host.TrapDetector()
+	}
+}
+
 // simTrappedCall makes the system call in the registers.
 func simTrappedCall(c *sigctxt) int {
 	args := host.Args{uintptr(c.rdi()), uintptr(c.rsi()), uintptr(c.rdx()), uintptr(c.r10()), uintptr(c.r8()), uintptr(c.r9())}

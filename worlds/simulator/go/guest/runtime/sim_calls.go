@@ -66,9 +66,7 @@ func simTrapCalls() {
 	// This is more than the size of sys_linux_*.s. The packages that follow it make no calls of their own.
 	const assemblyBytes = 8192
 	host.TrapCalls(abi.FuncPCABI0(realExit)+assemblyBytes, firstmoduledata.etext)
-	if raceenabled {
-		host.TrapDetector()
-	}
+	simTrapDetector()
 }
 
 // The kernel would place the system stack and mappings at random, and stack traces print addresses.
