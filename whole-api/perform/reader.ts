@@ -48,6 +48,10 @@ export interface ConvergeOptions {
   readonly countsAs?: 'fault' | 'replica';
 }
 
+export function isServerFailure(status: number): boolean {
+  return status === 0 || status >= 500;
+}
+
 export class Reader {
   /** These three belong to the transcript, which describes them. */
   readonly compared = new Set<number>();
@@ -65,21 +69,20 @@ export class Reader {
     this.#getWriter = getWriter;
   }
 
-  /** Resolves with the reads that have only failed on the server's side until the deadline, and their last statuses. */
+  /** Repeats the reads that fail on the server's side until the deadline. Resolves with the last status of each. */
   async waitForAnswers(
     reads: readonly ScriptedRequest[],
     timeoutMs: number,
   ): Promise<ReadonlyMap<ScriptedRequest, number>> {
     const { recorder } = this.#run;
     const endNs = recorder.nowNs() + timeoutMs * 1e6;
-    const open = new Map(reads.map((read) => [read, 0]));
+    const statuses = new Map(reads.map((read) => [read, 0]));
+    let open = reads;
     for (let delayMs = repeatAfterMs; ; delayMs = Math.min(2 * delayMs, 2000)) {
-      for (const read of open.keys()) {
-        const { status } = await this.read(this.#getWriter(), read);
-        if (status === 0 || status >= 500) open.set(read, status);
-        else open.delete(read);
-      }
-      if (open.size === 0 || this.isOver() || recorder.nowNs() > endNs) return open;
+      for (const read of open)
+        statuses.set(read, (await this.read(this.#getWriter(), read)).status);
+      open = open.filter((read) => isServerFailure(statuses.get(read) ?? 0));
+      if (open.length === 0 || this.isOver() || recorder.nowNs() > endNs) return statuses;
       await this.pause(delayMs);
     }
   }

@@ -1,6 +1,6 @@
 // Generates the steps of a run. Each planned fault is a round: some writes, reads of what they may have
 // changed, the fault, and the same reads again.
-import type { ApiOperation, ApiRequest } from '../../core/api/description.ts';
+import { type ApiOperation, type ApiRequest, isAccepted } from '../../core/api/description.ts';
 import type { ScriptedFault, ScriptedRequest } from '../../core/api/script.ts';
 import { isCrash } from '../observations/transcript.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
@@ -11,6 +11,8 @@ import type { Sequence } from './sequence.ts';
 
 /** The accepted writes of a round. Short rounds keep the effect of each, and long ones reach deeper states. */
 const roundLengths = [8, 20, 40, 60];
+/** A round ends once this many more writes were refused than accepted. A limit in time would test a slow service less. */
+const maxExcessRefusals = 80;
 /** Before the reads, work in the background gets this long to finish. */
 const quietMs = { virtual: 1200, real: 300 };
 /** In virtual time, some rounds let a minute pass, so that lifetimes have visibly run down. Few objects have one, so it takes many such rounds. */
@@ -22,6 +24,7 @@ const maxArmedWrites = 100;
 const roundsBeforeCrash = 3;
 /** A missed write may need the object of another one, which comes after it. */
 const turnsForMissed = 3;
+const retriesForMissed = 3;
 /** A trial retries more in each turn, so that it reaches every operation of a large API within its time. */
 const retriesOfTrial = [1, 3, 8, 8, 8, 8, 8, 8];
 const maxTrialMs = 60_000;
@@ -194,9 +197,15 @@ export class Rounds {
   async #writeSome(send: Send, isDone = () => false): Promise<void> {
     const scale = Math.max(1, this.#source.countFocused() / 8);
     let left = Math.ceil(this.#rng.pick(roundLengths) * scale);
+    let excess = 0;
+    const counting: Send = async (request) => {
+      const sent = await send(request);
+      excess += isAccepted(sent.answer) ? -1 : 1;
+      return sent;
+    };
     for (let tries = 20 + 4 * left; left > 0 && tries > 0; tries--) {
-      if (!this.#mayWrite() || isDone()) return;
-      if (await this.#source.write(send)) left--;
+      if (!this.#mayWrite() || isDone() || excess > maxExcessRefusals) return;
+      if (await this.#source.write(counting)) left--;
     }
   }
 
@@ -206,7 +215,7 @@ export class Rounds {
       for (const operation of this.#listNextWrites()) {
         const hasEnough = 2 * this.#source.listMissed().length <= this.listFocus().length;
         if (hasEnough || !this.#mayWrite()) return;
-        await this.#source.write(send, operation);
+        await this.#source.write(send, operation, retriesForMissed);
       }
     }
   }

@@ -24,6 +24,7 @@ import {
   type ReadDifference,
   Reader,
   defaultSettleMs,
+  isServerFailure,
   repeatAfterMs,
 } from './reader.ts';
 import { CredentialWatch } from './credentials.ts';
@@ -169,11 +170,11 @@ export class Sequence implements Disposable {
   async #findOutage(probes = this.#probes): Promise<string | undefined> {
     const { plan, system } = this.#run.test;
     const timeoutMs = getRestartTimeoutMs(plan.world, system.traits);
-    const failing = await this.#reader.waitForAnswers(probes, timeoutMs);
-    const [first] = failing.keys();
+    const statuses = await this.#reader.waitForAnswers(probes, timeoutMs);
+    const first = probes.find((read) => isServerFailure(statuses.get(read) ?? 0));
     if (first === undefined || this.#reader.isOver()) return undefined;
     const outage = `${this.getWriter().id} did not serve ${first.operation} within ${timeoutMs / 1000} s`;
-    if (failing.values().some((status) => status === 0)) throw new ClusterFailure(outage);
+    if (statuses.values().some((status) => status === 0)) throw new ClusterFailure(outage);
     return outage;
   }
 
@@ -199,8 +200,11 @@ export class Sequence implements Disposable {
 
   /** Whatever differs here describes a process, since there is no data. It need not settle, apart from a status. */
   async #takeSurvey({ id, reads, fault }: SurveyStep): Promise<void> {
-    const failing = await this.#reader.waitForAnswers(reads, defaultSettleMs);
-    const served = reads.filter((read) => !failing.has(read));
+    const statuses = await this.#reader.waitForAnswers(reads, defaultSettleMs);
+    const answered = reads.filter((read) => !isServerFailure(statuses.get(read) ?? 0));
+    // Most reads of a large API name an object, and so say nothing about an empty system.
+    const found = answered.filter((read) => statuses.get(read) !== 404);
+    const served = found.length > maxProbes ? found : answered;
     const { readings, masks } = await this.#reader.readRepeatedly(served);
     const stride = Math.ceil(served.length / maxProbes);
     if (reads.length > 0) this.#probes = served.filter((_, at) => at % stride === 0);
