@@ -58,6 +58,8 @@ export type Choices = Omit<RunChoices, 'system'> &
   ProgramProfile & {
     /** The seeds from which coverage-guided selection derived this one, parent first. */
     readonly ancestors?: readonly number[];
+    /** Set if `time` is a campaign's default. Unlike the user's own time, it does not ask for the whole run. */
+    readonly hasDefaultTime?: true | undefined;
   };
 
 /**
@@ -131,7 +133,8 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       ? planSimulation(system, { ...options, seed, nodes }, mode, faults)
       : {}),
   };
-  const isFull = options.fullRun || (options.time ?? options.ops) !== undefined;
+  const hasOwnTime = options.time !== undefined && options.hasDefaultTime !== true;
+  const isFull = options.fullRun || hasOwnTime || options.ops !== undefined;
   const plan = {
     ...unchecked,
     ...planValueSizes({ workload, system }, { ...options, seed, texts: pace?.texts }),

@@ -173,8 +173,10 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
   it('ends its run soon, unless the project has a known bug behind which another may come', async () => {
     build('DROP_ONE_IN=1');
     const flags =
-      'campaign --systems ./journal.system.mts --rate 10 --keys 2 --nemesis none --seeds 1 --workers 1';
+      'campaign --systems ./journal.system.mts --rate 10 --keys 2 --swarm off --nemesis none --seeds 1 --workers 1';
     const early = await json<CampaignSummary>(flags);
+    expect(early.virtualMs).toBeLessThan(10_000);
+    expect((await json<CampaignSummary>(`${flags} --time 20s`)).virtualMs).toBeGreaterThan(20_000);
     const { command, reason } = early.bugs[0]!.example!;
     const whole = await json<{ reason: string }>(
       command.replace('dtest ', '').replace('--fail-fast', '--full-run'),
@@ -187,9 +189,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
       'dtest-bugs/other.json',
       JSON.stringify({ ...other, system: './journal.system.mts', plan }),
     );
-    const full = await json<CampaignSummary>(flags);
-    // Both simulate the same seed, so only the stop can make them differ.
-    expect(early.operations.ok).toBeLessThan(full.operations.ok);
+    expect((await json<CampaignSummary>(flags)).virtualMs).toBeGreaterThan(60_000);
   });
 
   it('is shrunk to a run with its schedule', async () => {

@@ -3,16 +3,18 @@ import { type Expansion, createAxis, createSettingAxis, expandCombinations } fro
 import type { PlanningProgress } from './plan-choice.ts';
 import { type CampaignChoices, campaignPlanOptions, variedNames } from './options.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { extendPlanner } from './combinations.ts';
 
 /**
  * Creates a planner for each combination of the options of a new campaign. Systems vary slowest,
  * then workloads, faults, settings and the remaining options.
  */
-export function planCombinations(
+export async function planCombinations(
   options: CampaignChoices,
   progress?: PlanningProgress,
 ): Promise<Expansion> {
-  return expandCombinations(
+  const defaults = defaultValues(options);
+  const expansion = await expandCombinations(
     [
       createAxis('system', options.systems),
       ...(options.workloads === undefined ? [] : [createAxis('workload', options.workloads)]),
@@ -22,13 +24,16 @@ export function planCombinations(
       createAxis('nemesis', options.nemesis, campaignPlanOptions.nemesis.separator),
       ...(options.set ?? []).map(createSettingAxis),
       ...variedNames.flatMap((name) => {
-        const values = options[name] ?? defaultValues(options)[name];
+        const values = options[name] ?? defaults[name];
         return values === undefined ? [] : [createAxis(toFlagName(name), values)];
       }),
     ],
     progress,
     options.configured,
   );
+  if (options.time !== undefined || defaults.time === undefined) return expansion;
+  const planners = expansion.planners.map((each) => extendPlanner(each, { hasDefaultTime: true }));
+  return { ...expansion, planners };
 }
 
 /**

@@ -24,6 +24,8 @@ export interface Combination extends ProgramProfile {
   readonly parents?: readonly Parent[];
   /** The default of `--date` when the campaign began, if its system has one. */
   readonly date?: string | undefined;
+  /** Set if the campaign, and not the user, chose the `--time` of `words`. A run may then stop at a violation. */
+  readonly hasDefaultTime?: true;
   /** What the project's known bugs needed when the campaign began. Absent if no seed avoids one. */
   readonly knownNeeds?: KnownNeeds;
   /** Set if the project had known bugs. A simulated run must then go on, because it may still show a new one. */
@@ -69,7 +71,7 @@ async function loadCombination({ workload, words }: Combination, system?: string
 /** Like `createPlanner`, for a system that has been loaded. */
 export function bindPlanner(combination: Combination, parts: Parts): Planner {
   const { words, parents = [], date, knownNeeds = [], watchedLines, undeclared } = combination;
-  const { electionMs, measuredFailover, hasUnusedKeys } = combination;
+  const { electionMs, measuredFailover, hasUnusedKeys, hasDefaultTime } = combination;
   const { hasCostlyStarts, hasNoDataFiles, acceptedSizes, damagedSize } = combination;
   const options = parseArguments(runOptions, words);
   const world = isWorldName(options.world) ? options.world : 'sim';
@@ -78,6 +80,7 @@ export function bindPlanner(combination: Combination, parts: Parts): Planner {
       ...options,
       nemesis,
       date: options.date ?? date,
+      hasDefaultTime,
       seed,
       electionMs,
       measuredFailover,
