@@ -37,6 +37,8 @@ export interface BugSummary extends Bug {
   readonly of: number;
   /** The faults that its mildest run had before the violation. Absent if no run recorded them. */
   readonly needs?: readonly string[];
+  /** The seed of the run that `needs` describes, if that run is not the example. */
+  readonly mildestSeed?: number;
   /** For an approximate bug, the classes of faults that its file needs or, if it is new, that all of its failures had. */
   readonly faultClasses?: readonly FaultClass[];
   /** For a new bug, what repetitions of its example with fewer faults have shown. Absent if none were made. */
@@ -49,7 +51,7 @@ export interface BugSummary extends Bug {
   readonly avoidingRuns?: number;
   /** The text that its file demands in the log of a run. */
   readonly logLine?: string;
-  /** Further saved runs of an approximate bug, each with another symptom or other faults. */
+  /** Further runs of an approximate bug, each with another symptom, another cause or other faults. */
   readonly otherExamples?: readonly BugExample[];
   /** Its mildest saved run or, if none was saved, its mildest run. Absent if no run showed it. */
   readonly example?: BugExample;

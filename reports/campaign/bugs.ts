@@ -82,12 +82,19 @@ function describeCallWithStack(call: CauseCall): string {
 }
 
 /** The faults of a plan leave out the restarts of the final check, which the classes include. */
-function describeNeeds({ needs, faultClasses = [], file }: BugSummary): string | undefined {
+function describeNeeds({
+  needs,
+  mildestSeed,
+  faultClasses = [],
+  file,
+}: BugSummary): string | undefined {
   if (needs === undefined) return undefined;
+  const run =
+    mildestSeed === undefined ? 'its mildest run' : `its mildest run, seed ${mildestSeed},`;
   const faults =
     needs.length === 0
-      ? 'its mildest run had no fault before it'
-      : `its mildest run had only ${joinWithAnd(needs)} before it`;
+      ? `${run} had no fault before it`
+      : `${run} had only ${joinWithAnd(needs)} before it`;
   return faultClasses.length === 0 || file !== undefined
     ? faults
     : `${faults}; every failure came after ${labelClasses(faultClasses)}`;
@@ -99,10 +106,17 @@ function describeAvoidance({ avoidingRuns }: BugSummary): string | undefined {
   return `in ${plural(avoidingRuns, 'run')}, which left out faults that it needs, so that it could hide no other bug there`;
 }
 
-function describeSymptom({ isApproximate, status }: BugSummary): string | undefined {
+function describeSymptom({
+  isApproximate,
+  status,
+  otherExamples = [],
+}: BugSummary): string | undefined {
   if (isApproximate !== true) return undefined;
-  if (status === 'new') return 'dtest sees only this symptom, so these runs may be several bugs';
-  return status === 'returned' ? 'this bug, or another with the same symptom' : undefined;
+  if (status === 'returned') return 'this bug, or another with the same symptom';
+  if (status !== 'new') return undefined;
+  const seeds = joinWithAnd(otherExamples.map(({ seed }) => `seed ${seed}`));
+  const others = otherExamples.length === 0 ? '' : `; compare ${seeds}`;
+  return `dtest sees only this symptom, so these runs may be several bugs${others}`;
 }
 
 /** Says which failures a bug file covers, unless its identity says it all. */

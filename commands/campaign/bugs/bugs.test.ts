@@ -89,6 +89,27 @@ it('an approximate entry shows three runs that differ, in whatever order they ha
   }
 });
 
+it('the terminal names a run that differs from the example only in its cause', async () => {
+  const linkedTo = (link: string) =>
+    failed({ ...wrongAfter('restart'), symptom: { failure, link } });
+  const campaign = saveCampaign(['unlinked', 'unlinked', 'failed-over'].map(linkedTo));
+  expect((await dtest('merge', campaign)).stdout).toContain(
+    'may be several bugs; compare seed 3\n',
+  );
+});
+
+it('the faults of a run that is not the example come with its seed', async () => {
+  const after = (...faults: string[]) => failed({ ...wrongAfter(), faults });
+  const campaign = saveCampaign([after('kill:one', 'pause:one'), after('pause:one')]);
+  write(
+    `${campaign}/saved.jsonl`,
+    `${JSON.stringify({ combination: 0, seed: 1, path: 'first' })}\n`,
+  );
+  const { stdout } = await dtest('merge', campaign);
+  expect(stdout).toMatch(/^seen +in seed 1:/mu);
+  expect(stdout).toContain('its mildest run, seed 2, had only pause:one before it');
+});
+
 describe('a known approximate bug', () => {
   const rememberWrong = (fields: object, name = 'wrong') =>
     remember(stale, { schema: 2, identity: wrongAfter().identity, title: name, ...fields }, name);

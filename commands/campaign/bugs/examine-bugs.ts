@@ -140,8 +140,9 @@ async function addCause(bug: BugSummary): Promise<BugSummary> {
   // The history lacks a crash in the first start.
   const isRecorded = experiment.outcome === 'no-fault' || experiment.faults.length > 0;
   const isMilder = isRecorded && experiment.faults.length <= (needs?.length ?? Infinity);
+  const { mildestSeed: _, ...ofExample } = bug;
   return {
-    ...bug,
+    ...(isMilder ? ofExample : bug),
     experiment,
     ...(calls && { calls }),
     ...(isMilder && { needs: experiment.faults }),

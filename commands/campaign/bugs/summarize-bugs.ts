@@ -102,6 +102,7 @@ function summarizeGroup(group: BugGroup, input: BugInput, commandOf: CommandOf):
     ...(isApproximate && { isApproximate: true }),
     ...(isApproximate && file === undefined && needs && { faultClasses: needs }),
     ...(mildest.bug.faults && { needs: mildest.bug.faults }),
+    ...(mildest.bug.faults && mildest.line !== best.line && { mildestSeed: mildest.line.seed }),
     example: createExample(best, path, commandOf),
     ...(otherExamples.length > 0 && { otherExamples }),
   };

@@ -1,7 +1,7 @@
 // An approximate bug may be several bugs, so a campaign shows a few of its runs that differ.
 import type { Occurrence } from './occurrences.ts';
 
-/** Each variety costs a further simulation to save. */
+/** More would crowd the summary, and each costs a further simulation if it is saved. */
 const maxVarieties = 3;
 
 /**
@@ -24,8 +24,8 @@ export function listOtherVarieties(
 }
 
 /** Returns a string that differs for runs that are likely to show different bugs. */
-function describeVariety({ bug: { title, faultClasses = [] } }: Occurrence): string {
-  return [title, ...faultClasses].join();
+function describeVariety({ bug: { title, symptom, faultClasses = [] } }: Occurrence): string {
+  return [title, symptom?.link, ...faultClasses].join();
 }
 
 function bySeed({ line: one }: Occurrence, { line: other }: Occurrence): number {
