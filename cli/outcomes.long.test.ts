@@ -8,6 +8,7 @@ import type { Bench } from '../core/run/bench.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { type Status, exitCodes } from '../core/verdict/exit-codes.ts';
 import { commands } from './commands.ts';
+import { describeResult } from './serve/server/describe-result.ts';
 import type { OutcomeJson } from './shared/ci/publisher.ts';
 import { expectFits } from './shared/ci/testing/schemas.ts';
 import type { CommandOutput } from './testing/in-process.ts';
@@ -323,6 +324,56 @@ describe.each(Object.keys(table))('all outputs of dtest %s agree', (command) => 
       outcome: { status },
     });
     expectFits('outcome.json', { schema, exitCode, outcome });
+  });
+});
+
+describe('a page is not green if its command fails after a pass', () => {
+  const unwritable = `--junit ${write('no-directory', '')}/junit.xml`;
+  const createPass = (command: string): string | Promise<string> => {
+    const cell = table[command]!.pass;
+    return typeof cell === 'string' ? cell : cell[1]();
+  };
+  const findColor = (...path: readonly string[]): string | undefined =>
+    /<section id="verdict" class="verdict (\w+)"/u.exec(read(...path))?.[1];
+
+  it.each([
+    ['run', 'run', 'report.html'],
+    ['campaign', 'campaign', 'summary.html'],
+    ['merge', 'campaign', 'summary.html'],
+    ['bench', 'bench', 'bench-report.html'],
+    ['explore', 'exploration', 'report.html'],
+  ] as const)('when %s cannot write --junit', async (command, kind, page) => {
+    const line = `${await createPass(command)} ${unwritable} --json`;
+    const { exitCode, stdout } = await executeInSubprocess(line);
+    const path = resolve(directory, (JSON.parse(stdout) as { path: string }).path);
+    expect([exitCode, findColor(path, page)]).toEqual([255, 'unknown']);
+    expect(await describeResult(kind, path)).toMatchObject({ valid: 'valid', exitCode });
+  });
+
+  it('when compare cannot write --junit', async () => {
+    const line = `${await createPass('compare')} ${unwritable} --html compared.html`;
+    const { exitCode } = await executeInProcess(line);
+    expect([exitCode, findColor('compared.html')]).toEqual([255, 'invalid']);
+  });
+
+  it('when --verify finds a difference', async () => {
+    const protocol = write(
+      'random.protocol.mjs',
+      `import { defineProtocol } from 'dtest';
+export default defineProtocol({
+  name: 'random',
+  operations: ['generate'],
+  init: () => ({}),
+  step: () => [],
+  invoke: (_, { id }) => [{ kind: 'reply', id, reply: { kind: 'ok', value: crypto.randomUUID() } }],
+});`,
+    );
+    const flags = '--world sim --nodes 1 --time 1s --rate 100 --nemesis none --store verified';
+    const { exitCode } = await executeInSubprocess(
+      `run unique-ids ./${protocol} ${flags} --verify`,
+    );
+    expect([exitCode, findColor('verified/latest/report.html')]).toEqual([255, 'unknown']);
+    expect(read('verified/latest/report.html')).toMatch(/two runs of seed \d+ differ/u);
   });
 });
 

@@ -97,6 +97,6 @@ export default class Bench extends TestCommand {
       (progress) =>
         benchConfigured({ ...options, systems, ...progress }, project.test).catch(project.blame),
     );
-    return createBenchOutcome(finished, { verbose });
+    return createBenchOutcome(finished, { verbose, margin: options.margin });
   }
 }

@@ -1,4 +1,8 @@
-import type { BenchResult } from '../../commands/bench/run/bench.ts';
+import {
+  type BenchOptions,
+  type BenchResult,
+  revokeBenchPass,
+} from '../../commands/bench/run/bench.ts';
 import { renderBenchJunit, buildBenchNotices } from '../shared/ci/bench-report.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
@@ -10,7 +14,7 @@ import { formatMarkdown } from '../../reports/document/markdown.ts';
 /** Creates the outcome of a benchmark. */
 export function createBenchOutcome(
   finished: BenchResult,
-  { verbose }: { readonly verbose: boolean },
+  { verbose, margin }: { readonly verbose: boolean } & Pick<BenchOptions, 'margin'>,
 ): TestOutcome {
   const { exitCode, reason, ...measured } = finished;
   const { valid: _, comparison, notCompared, notDrawn, interrupted, path, ...bench } = measured;
@@ -26,6 +30,7 @@ export function createBenchOutcome(
     json: { path, ...bench, ...(comparison === null ? {} : { comparison }) },
     renderJunit: (outcome) => renderBenchJunit(report, outcome),
     renderMarkdown: (outcome) => formatMarkdown(document, outcome),
+    revokePass: (outcome) => revokeBenchPass(bench, { path, margin }, outcome),
     listNotices: () => buildBenchNotices(report),
   };
 }

@@ -6,6 +6,7 @@ import type { TestOutcome } from '../shared/outcome.ts';
 import { formatBrief } from '../../reports/document/blocks.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
+import { revokeCampaignPass } from '../../commands/campaign/write-summary.ts';
 
 /** Creates the outcome of a campaign, or of its merged shards. */
 export function createCampaignOutcome(
@@ -20,6 +21,7 @@ export function createCampaignOutcome(
     json: summary,
     renderJunit: (outcome) => renderCampaignJunit(summary, outcome),
     renderMarkdown: (outcome) => formatMarkdown(document, outcome),
+    revokePass: (outcome) => revokeCampaignPass(summary, outcome),
     listNotices: () => buildCampaignNotices(summary),
   };
 }

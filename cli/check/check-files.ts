@@ -104,8 +104,9 @@ function createOutcome(
   };
   const report = { startedAt, command, files: checkedFiles, unreadable };
   const only = paths.length === 1 ? checkedFiles[0] : undefined;
+  const exitCode = unreadable.length > 0 ? exitCodes.badInput : exitCodeOf(valid, true);
   return {
-    exitCode: unreadable.length > 0 ? exitCodes.badInput : exitCodeOf(valid, true),
+    exitCode,
     reason: only?.verdict.summary ?? formatTotals(outcomes),
     hasOwnHeadline: true,
     get text() {
@@ -125,7 +126,8 @@ function createOutcome(
     listNotices: () => checkNotices(checkedFiles, unreadable),
     ...(page !== undefined &&
       ('result' in page
-        ? { renderHtml: () => page.result }
+        ? // The process of the check has drawn the page, before the outcome was final.
+          { renderHtml: (outcome) => (outcome.exitCode === exitCode ? page.result : undefined) }
         : { unwritten: [`${html} was not written: ${page.stopped}`] })),
   };
 }

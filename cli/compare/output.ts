@@ -30,7 +30,8 @@ export function createComparisonOutcome(
     json: comparison,
     renderJunit: (outcome) => renderComparisonJunit(comparison, command, outcome),
     renderMarkdown: (outcome) => formatMarkdown(document, outcome),
-    renderHtml: () => renderComparisonPage(comparison, buildComparisonCharts(sources)),
+    renderHtml: (outcome) =>
+      renderComparisonPage({ ...comparison, ...outcome }, buildComparisonCharts(sources)),
     listNotices: () => buildComparisonNotices(comparison),
   };
 }

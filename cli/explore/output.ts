@@ -1,7 +1,7 @@
 import { Console } from 'node:console';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { createPinFormat, formatCommand } from '../../commands/explore/inputs.ts';
-import { toPortable } from '../../commands/explore/save.ts';
+import { saveExploration, toPortable } from '../../commands/explore/save.ts';
 import type { Exploration } from '../../core/run/exploration.ts';
 import { createExplorationDocument } from '../../reports/exploration/document.ts';
 import { renderExplorationJunit } from '../../reports/exploration/junit.ts';
@@ -46,6 +46,7 @@ export function createExplorationOutcome(exploration: Exploration, verbose: bool
     renderJunit: (outcome) => renderExplorationJunit(portable, formatPin, command, outcome),
     renderMarkdown: (outcome) =>
       formatMarkdown(createExplorationDocument(portable, formatPin), outcome),
+    revokePass: (failedWith) => saveExploration({ ...exploration, failedWith }),
     listNotices: () => buildExplorationNotices(portable, formatPin),
   };
 }

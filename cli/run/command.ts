@@ -111,6 +111,7 @@ export default class Run extends TestCommand {
           project.flags,
         ).catch(project.blame),
     );
+    publisher.trackSaved(createRunOutcome(run, { verbose, notes: problems }));
     const verified = verify && !interrupted ? [await verifyRun(run)] : [];
     const test = { system: system ?? run.plan.system, workload, options };
     const next = await chooseNextStep(run, test);

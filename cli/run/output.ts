@@ -9,6 +9,7 @@ import type { TestOutcome } from '../shared/outcome.ts';
 import { runJson } from './run-json.ts';
 import { formatVerbose } from '../../reports/document/verbose.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
+import { revokeRunPass } from '../../commands/shared/runs/saved-run.ts';
 
 interface RunOutput {
   readonly verbose: boolean;
@@ -35,6 +36,7 @@ export function createRunOutcome(run: Run, { verbose, notes, ...options }: RunOu
     json: runJson(run),
     renderJunit: (outcome) => renderRunJunit(named, outcome),
     renderMarkdown: (outcome) => formatMarkdown(createDocument(), outcome),
+    revokePass: (outcome) => revokeRunPass(run, outcome),
     listNotices: () => runNotices(named),
   };
 }

@@ -29,8 +29,13 @@ export interface TestOutcome extends CommandOutcome, Outcome {
   readonly renderJunit: (outcome: Outcome) => string;
   /** Also renders the job summary. */
   readonly renderMarkdown: (outcome: Outcome) => string;
-  /** Present if the command has a page for `--html`. */
-  readonly renderHtml?: () => FileContent | Promise<FileContent>;
+  /** Present if the command has a page for `--html`. It returns undefined if that page cannot show the outcome. */
+  readonly renderHtml?: (outcome: Outcome) => FileContent | Promise<FileContent> | undefined;
+  /**
+   * Records in a saved pass and in its pages that the command has failed after all. Resolves with
+   * the write errors.
+   */
+  readonly revokePass?: (outcome: Outcome) => Promise<readonly string[]>;
   readonly listNotices: () => readonly Notice[];
 }
 

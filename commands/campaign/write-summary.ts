@@ -1,5 +1,5 @@
 import { join, relative } from 'node:path';
-import { exitCodeAfterFailedWrite } from '../../core/verdict/exit-codes.ts';
+import { type Outcome, exitCodeAfterFailedWrite } from '../../core/verdict/exit-codes.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { renderCampaignPage } from '../../reports/campaign/page.ts';
@@ -21,24 +21,37 @@ import type { Markup } from '../../reports/markup/markup.ts';
  * not be written.
  */
 export async function writeSummary(given: CampaignSummary): Promise<CampaignSummary> {
-  const summary = maskData(await addCausesOfBugs(given));
+  return writeFiles(maskData(await addCausesOfBugs(given)));
+}
+
+/** Saves that the command of a campaign has failed after its verdict. Resolves with the write errors. */
+export async function revokeCampaignPass(
+  summary: CampaignSummary,
+  { exitCode, reason }: Outcome,
+): Promise<readonly string[]> {
+  const { problems } = await writeFiles(maskData({ ...summary, exitCode, reason }));
+  return problems.slice(summary.problems.length);
+}
+
+async function writeFiles(summary: CampaignSummary): Promise<CampaignSummary> {
   const verdictErrors = await tryWriteArtifacts(summary, [jsonArtifact('summary.json', summary)]);
+  const exitCode =
+    verdictErrors.length === 0 ? summary.exitCode : exitCodeAfterFailedWrite(summary.exitCode);
   const reportErrors = await tryWriteArtifacts(summary, [
     { path: 'summary.md', content: formatMarkdown(createCampaignDocument(summary)) },
     {
       path: 'summary.html',
       content: await renderCampaignPage(
-        summary,
+        { ...summary, exitCode },
         (path) => relative(summary.path, path),
         await readStories(summary),
       ),
     },
   ]);
-  const { exitCode, problems } = summary;
   return {
     ...summary,
-    exitCode: verdictErrors.length === 0 ? exitCode : exitCodeAfterFailedWrite(exitCode),
-    problems: [...problems, ...verdictErrors, ...reportErrors],
+    exitCode,
+    problems: [...summary.problems, ...verdictErrors, ...reportErrors],
   };
 }
 

@@ -1,6 +1,7 @@
 import type { StatementAccess } from '../system/statement.ts';
 import type { Validity } from '../verdict/verdict.ts';
 import type { RecordEntry } from '../verdict/obligations.ts';
+import type { Outcome } from '../verdict/exit-codes.ts';
 
 /** The result of `explore`, which is also saved as `exploration.json`. */
 export interface Exploration {
@@ -19,6 +20,8 @@ export interface Exploration {
   readonly obligations?: readonly RecordEntry[];
   /** What `dtest replay` needs besides the pins. Absent if not recorded. */
   readonly inputs?: ExplorationInputs;
+  /** Present if it passed, but its command failed afterwards. */
+  readonly failedWith?: Outcome;
 }
 
 export interface ExplorationInputs {

@@ -5,7 +5,7 @@ import type { PageSection } from '../page/document.ts';
 import { renderTiles, renderCommand, renderNote, renderDetails } from '../page/elements.ts';
 import { renderPage } from '../page/frame.ts';
 import { type Column, renderHtmlTable } from '../table.ts';
-import { type Tone, type Mark, formatVerdictWord } from '../verdict-marks.ts';
+import { type Tone, type Mark, chooseColor, formatVerdictTitle } from '../verdict-marks.ts';
 import { hasIndex, tabulateIndex } from './causes.ts';
 import { formatFinding, formatNotCompared, gridLegend, tabulatePairs } from './comparison.ts';
 import type {
@@ -63,17 +63,19 @@ ${renderCases(scenario)}`;
 function renderVerdict(
   scenario: ScenarioResult,
   id: string,
-  { system, startedAt }: Exploration,
+  { system, startedAt, failedWith }: Exploration,
 ): Markup {
   const { name, valid, reason, cases, warnings, elapsedMs } = scenario;
   const leftOut = formatLeftOut(scenario);
+  const shown = { valid, exitCode: failedWith?.exitCode };
   const notes = [
+    ...(failedWith === undefined ? [] : [['error', failedWith.reason]]),
     ...(leftOut === null ? [] : [['left out', leftOut]]),
     ...warnings.map((text) => ['warning', text]),
   ];
-  return markup`<section id="${id}" class="verdict ${valid}">
+  return markup`<section id="${id}" class="verdict ${chooseColor(shown)}">
 <p class="about small"><span class="value">${clip(name, 200)}</span> · ${clip(system, 100)} · ${startedAt}</p>
-<h1><span class="word">${formatVerdictWord(valid, false)}</span></h1>
+<h1><span class="word">${formatVerdictTitle(shown)}</span></h1>
 <p class="reason value">${clip(reason, 2000)}</p>
 <dl class="exercised">${notes.map(([title, text]) => markup`<dt>${title}</dt><dd>${text}</dd>`)}</dl>
 ${renderTiles([

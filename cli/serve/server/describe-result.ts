@@ -143,7 +143,7 @@ async function describeExploration(path: string): Promise<Partial<EntrySummary>>
     systems: [system],
     variant: scenarios.map(({ name }) => name).join(', '),
     valid,
-    reason: getExplorationOutcome(exploration).reason,
+    ...getExplorationOutcome(exploration),
     command: inputs?.file === undefined ? '' : formatCommand(inputs),
   };
 }

@@ -55,6 +55,17 @@ describe('the reports of a command', () => {
     expect(read('junit.xml')).toContain('errors="1"');
   });
 
+  it('do not include a page that shows a pass, if one of them could not be written', async () => {
+    const { exitCode, stderr } = await dtest(
+      'check history.jsonl --junit history.jsonl/junit.xml --html withheld.html',
+    );
+    expect([exitCode, stderr]).toEqual([
+      255,
+      expect.stringContaining('withheld.html was not written'),
+    ]);
+    expect(existsSync(join(directory, 'withheld.html'))).toBe(false);
+  });
+
   it('keep test cases apart whose long names differ only at the end', () => {
     const xml = junitDocument({
       name: 'suite',

@@ -58,6 +58,8 @@ export class Publisher {
   #files: ReportFiles | undefined;
   /** The outcome whose headline has been printed, and the exit code that this headline stood for. */
   #announced: { readonly tested: TestOutcome; readonly exitCode: number } | undefined;
+  /** The outcome that the saved result has, if the command went on after saving it. */
+  #saved: TestOutcome | undefined;
   #exitCode: Promise<number> | undefined;
 
   constructor(invocation: Invocation) {
@@ -82,6 +84,11 @@ export class Publisher {
     const outcome = this.#amend(tested, []);
     this.#announced = { tested, exitCode: outcome.exitCode };
     this.#invocation.say(formatHeadline(outcome, wantsColor()));
+  }
+
+  /** Takes the outcome of a saved result, whose pages must follow if further work fails or is cut short. */
+  trackSaved(tested: TestOutcome): void {
+    this.#saved = tested;
   }
 
   /** Runs a test and publishes its outcome. An error is rethrown afterwards, for `main` to print. */
@@ -132,9 +139,14 @@ export class Publisher {
       ...(tested.unwritten ?? []),
       ...(await writeReports(files, tested, this.#amend(tested, []))),
     ];
+    unwritten.push(...(await writePage(files, tested, this.#amend(tested, unwritten))));
     const outcome = this.#amend(tested, unwritten);
     if (outcome.exitCode !== tested.exitCode) {
       await writeReports(await selectReplaceable(files), tested, outcome);
+    }
+    const { exitCode, revokePass } = this.#saved ?? tested;
+    if (exitCode === exitCodes.valid && outcome.exitCode !== exitCodes.valid) {
+      unwritten.push(...((await revokePass?.(outcome)) ?? []));
     }
     // An annotation may need a history to be read again.
     if (isGitHubActions()) {
@@ -185,13 +197,24 @@ export class Publisher {
 
 /** Resolves with the write errors. */
 function writeReports(
-  { junit, markdown, html }: ReportFiles,
-  { renderJunit, renderMarkdown, renderHtml }: TestOutcome,
+  { junit, markdown }: ReportFiles,
+  { renderJunit, renderMarkdown }: TestOutcome,
   outcome: Outcome,
 ): Promise<readonly string[]> {
   return writeFiles([
     [junit, () => renderJunit(outcome)],
     [markdown, () => renderMarkdown(outcome)],
-    ...(renderHtml === undefined ? [] : [[html, renderHtml] as const]),
   ]);
+}
+
+/** Resolves with the write errors. The page comes last, so that it can show those of the other reports. */
+async function writePage(
+  { html }: ReportFiles,
+  { renderHtml }: TestOutcome,
+  outcome: Outcome,
+): Promise<readonly string[]> {
+  if (html === undefined || renderHtml === undefined) return [];
+  const page = await renderHtml(outcome);
+  if (page === undefined) return [`${html} was not written, because it would show a pass`];
+  return writeFiles([[html, () => page]]);
 }

@@ -125,6 +125,22 @@ async function benchInWorld(
   };
 }
 
+/** Saves that the command of a benchmark has failed after its rounds. Resolves with the write errors. */
+export async function revokeBenchPass(
+  bench: Bench,
+  { path, margin }: { readonly path: string } & Pick<BenchOptions, 'margin'>,
+  failedWith: Outcome,
+): Promise<readonly string[]> {
+  const saved = { ...bench, failedWith };
+  const unwritten = await tryWriteArtifacts({ path }, [jsonArtifact(benchFile, saved)]);
+  const notDrawn = await renderReport(
+    saved,
+    { path },
+    validateOptions(benchOptions, { margin }).margin,
+  );
+  return notDrawn === null ? unwritten : [...unwritten, notDrawn];
+}
+
 function applyPreset(given: Given<typeof benchOptions>): ResolvedBenchOptions {
   const options = validateOptions(benchOptions, given);
   if (!options.quick) return options;

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { CheckContext } from '../../../core/verdict/checker.ts';
-import { exitCodeAfterFailedWrite } from '../../../core/verdict/exit-codes.ts';
+import { type Outcome, exitCodeAfterFailedWrite } from '../../../core/verdict/exit-codes.ts';
 import type { Json } from '../../../core/json.ts';
 import type { Artifact } from '../../../core/run/reporter.ts';
 import type { Plan, PlannedOperation, Results, Run } from '../../../core/run/run.ts';
@@ -19,6 +19,7 @@ import {
   planFile,
   resultsFile,
   systemCopyFile,
+  toRunDirectory,
   tryWriteArtifacts,
   writeArtifacts,
   writeJson,
@@ -155,6 +156,21 @@ export async function addReports(saved: ExecutedRun): Promise<ExecutedRun> {
     // A summary has room for few of them, and names the page, which is the first report.
     problems: [...new Set([...unrendered, ...problems, ...unrecorded])],
   };
+}
+
+/** Saves that the command of a run has failed after its verdict, and writes the reports again. Resolves with the write errors. */
+export async function revokeRunPass(
+  run: Run,
+  { exitCode, reason }: Outcome,
+): Promise<readonly string[]> {
+  const directory = toRunDirectory(run.path);
+  const problems: string[] = [];
+  const results = await saveResults(
+    directory,
+    maskData({ ...run.results, exitCode, reason }),
+    problems,
+  );
+  return [...problems, ...(await renderReports({ ...run, results }, directory))];
 }
 
 function registerSecrets(plan: Plan, parts: Parts): void {
