@@ -52,6 +52,7 @@ function adaptSystem(system: System): System {
   return {
     ...system,
     driver: { ...driver, operations: [...driver.operations, apiOps.read, apiOps.write] },
+    traits: { ...system.traits, mayBeAskedToExit: true },
     constraints: { ...constraints, checkWorld },
   };
 }

@@ -122,6 +122,8 @@ export interface SetupOptions {
 
 /** The properties of a system that change how dtest plans and checks a run. */
 export interface SystemTraits {
+  /** @internal It gets generated requests, of which one may ask it to shut down. */
+  readonly mayBeAskedToExit?: true;
   /** Default: 5. */
   readonly defaultNodes?: number;
   /** Its protocol file states `defaultNodes`, so swarm testing does not vary the size. */

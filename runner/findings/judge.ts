@@ -133,6 +133,8 @@ function judgeProcessFailure(seen: ProcessFailure, circumstances: Circumstances)
   ].filter((judgment) => judgment !== undefined);
   const explained = judgments.find(({ status }) => status === 'excused') ?? judgments.at(-1);
   if (explained !== undefined) return explained;
+  if (seen.code === 0 && seen.manner === 'exit' && circumstances.system.traits?.mayBeAskedToExit)
+    return doubt('if a request is meant to shut it down, list that in `api.without`');
   return seen.wasNotRetried === true && seen.manner !== 'defect'
     ? doubt('dtest run shows whether it starts later')
     : violation;

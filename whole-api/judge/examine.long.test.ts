@@ -126,6 +126,13 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     );
   });
 
+  it('is unknown if a request shuts the service down, and names it', async () => {
+    const { run: saved } = await simulate(defineTickets(['quits']), 'kill:all');
+    expect(saved.results.valid).toBe('unknown');
+    expect(saved.results.reason).toContain('if a request is meant to shut it down');
+    expect(JSON.stringify(saved.results)).toMatch(/exited after [^"]*POST \/tickets[^"]*; if one/);
+  });
+
   it('is unknown if no write is sent', async () => {
     const system = defineTickets(['flag'], { without: ['POST *'] });
     expect((await simulate(system, 'kill:all')).valid).toBe('unknown');

@@ -1,15 +1,15 @@
 // Performs the steps of the workload `api`, whether they are being generated or repeated.
 import { isWithin } from '../observations/answers.ts';
 import { type ApiDescription, type ApiDriver } from '../../core/api/description.ts';
-import type {
-  CompareStep,
-  CrashStep,
-  ProcessState,
-  ScriptedFault,
-  ScriptedRequest,
-  Step,
-  Survey,
-  SurveyStep,
+import {
+  type CompareStep,
+  type CrashStep,
+  type ProcessState,
+  type ScriptedFault,
+  type ScriptedRequest,
+  type Step,
+  type Survey,
+  type SurveyStep,
 } from '../../core/api/script.ts';
 import type { ObservedDifference, Transcript } from '../observations/transcript.ts';
 import { statusField } from '../observations/transcript.ts';
@@ -27,7 +27,7 @@ import {
   isServerFailure,
   repeatAfterMs,
 } from './reader.ts';
-import { CredentialWatch } from './credentials.ts';
+import { LockoutWatch } from './lockout.ts';
 
 /** A background job may need much longer to restore a value. Without `--settle`, it gets this long. */
 const catchUpMs = { virtual: 180_000, real: 30_000 };
@@ -42,7 +42,7 @@ export class Sequence implements Disposable {
   readonly #reader: Reader;
   readonly #driver: ApiDriver;
   readonly #nodes: readonly Node[];
-  readonly #credentials = new CredentialWatch();
+  readonly #lockout = new LockoutWatch();
   readonly #steps: Step[] = [];
   readonly #durationsMs = new Map<number, number>();
   readonly #faults = new Map<number, string>();
@@ -183,14 +183,14 @@ export class Sequence implements Disposable {
     const node = this.getWriter();
     const answer = await this.requester.send(node, write, 'write');
     this.requester.keep(write, [answer]);
-    const lockout = this.#credentials.add(write.operation, answer);
+    const lockout = this.#lockout.add(write.operation, answer);
     if (lockout !== undefined) throw new ClusterFailure(lockout);
     if (answer.status !== 0 || mayCrash) return;
     await this.#reader.pause(repeatAfterMs);
+    // It may be shutting down.
+    if (await node.isRunning()) await this.#reader.waitForAnswers(this.#probes, defaultSettleMs);
     if (!(await node.isRunning()))
-      throw new ClusterFailure(
-        `${node.id} exited at ${this.requester.exchanges.get(write.id)?.text ?? ''}`,
-      );
+      throw new ClusterFailure(this.#lockout.blame(`${node.id} exited`));
   }
 
   async #lookUp(read: ScriptedRequest): Promise<void> {

@@ -55,6 +55,8 @@ def handle(method, parts, body):
             dial()
         if bug == "moody" and random.random() < 0.5:
             return None
+        if bug == "quits" and len(tickets) > 0:
+            os._exit(0)
         state["issued"] += 1
         key = uuid.uuid4().hex
         tickets[key] = {"id": key, "at": time.time(), "urgent": body.get("urgent", False)}
