@@ -17,6 +17,8 @@ export type Send = (
 
 /** A run that spreads over more writes than this seldom combines the few that a bug needs. */
 const maxWritesInFocus = 20;
+/** With fewer, one operation that is always refused would decide a run. */
+const minWritesInFocus = 5;
 /** The share of accepted writes that are repeated with another value. */
 const variedShare = 0.2;
 const maxReads = 120;
@@ -255,15 +257,15 @@ function selectEvenly(requests: readonly ApiRequest[], count: number): ApiReques
     .map(({ request }) => request);
 }
 
-/** Returns the writes of one or two groups of a large API, or all writes of a small one. */
+/** Returns the writes of a few groups of a large API, or all writes of a small one. */
 function selectFocus(writes: readonly ApiOperation[], rng: Rng, turn: number): ApiOperation[] {
   const specific = writes.filter(({ isGeneric }) => isGeneric !== true);
-  const isLarge = specific.length > maxWritesInFocus;
-  const groups = isLarge
-    ? [selectInTurn(specific, turn), ...(rng.float() < 0.3 ? [rng.pick(specific)] : [])]
-    : specific;
-  const inGroups = specific.filter(({ group }) => groups.some((each) => each.group === group));
-  return rng.shuffle(inGroups).slice(0, 2 * maxWritesInFocus);
+  if (specific.length <= maxWritesInFocus) return rng.shuffle(specific);
+  const groups = new Set([selectInTurn(specific, turn).group]);
+  const listInGroups = (): ApiOperation[] => specific.filter(({ group }) => groups.has(group));
+  if (rng.float() < 0.3) groups.add(rng.pick(specific).group);
+  while (listInGroups().length < minWritesInFocus) groups.add(rng.pick(specific).group);
+  return rng.shuffle(listInGroups()).slice(0, 2 * maxWritesInFocus);
 }
 
 /**
