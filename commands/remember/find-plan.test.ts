@@ -14,6 +14,7 @@ async function search(rates: readonly number[], budgetText: string, stream = 0) 
   const budget = createBudget(budgetText);
   const measured = await findPlan(candidates, {
     budget,
+    savedSeed: 7,
     enoughFailures: 10,
     showsBug: ({ seed, rate }) => Promise.resolve(rngOf(seed, `${stream} ${rate}`).float() < rate),
   });
@@ -31,6 +32,11 @@ it('a plan that always fails wins at once, and is measured on new seeds', async 
 
 it('a bug that never recurs spends the budget, and no more', async () => {
   expect(await search([0, 0], '40')).toMatchObject({ failures: 0, times: 20, runs: 40 });
+});
+
+it('a plan that was not measured keeps a seed with which it has failed', async () => {
+  expect(await search([0, 0], '40')).toMatchObject({ failures: 0, seed: 7 });
+  expect(await search([1, 0], '1')).toMatchObject({ flags: { rate: '1' }, times: 0, seed: 1e9 });
 });
 
 it('winning does not inflate the measured rate', async () => {

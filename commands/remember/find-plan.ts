@@ -16,6 +16,8 @@ export interface PlanSearch {
   /** Resolves with whether a run shows the bug, or with undefined if it was interrupted. See `AttemptPool`. */
   readonly showsBug: (plan: Plan, upcoming: Iterable<Plan>) => Promise<boolean | undefined>;
   readonly budget: Budget;
+  /** The seed of the saved run, whose plan is the last candidate. */
+  readonly savedSeed?: number;
   /** The measurement ends at this many failures. */
   readonly enoughFailures: number;
   readonly onRun?: (stage: 'comparing' | 'measuring', counts: MeasuredPlan) => void;
@@ -46,26 +48,37 @@ export function countSavedFailure(measured: MeasuredPlan): MeasuredPlan {
   return { ...measured, failures: 1, times: measured.times + 1, isSelected: true };
 }
 
-/** Measures the best candidate. Its `failures` are 0 if the bug did not recur. */
+/**
+ * Measures the best candidate. Its `failures` are 0 if the bug did not recur. It then keeps the seed of
+ * an earlier failure, which is the best chance of a regression test to catch a reverted fix.
+ */
 export async function findPlan(
   candidates: readonly [Candidate, ...Candidate[]],
   search: PlanSearch,
 ): Promise<MeasuredPlan> {
-  const winner = candidates.length === 1 ? candidates[0] : await compare(candidates, search);
+  const best = candidates.length === 1 ? undefined : await compare(candidates, search);
+  // Only the last candidate, which is the plan of the saved run, is known to show the bug at all.
+  const winner = best?.candidate ?? candidates.at(-1) ?? candidates[0];
   let counts = createCounts(winner);
   while (counts.failures < search.enoughFailures && !search.budget.isSpent()) {
     const upcoming = planSeeds(winner.planFor, firstSeeds.measuring + counts.times + 1);
     counts = await runOnce(winner, counts, { stage: 'measuring', upcoming }, search);
   }
-  return counts;
+  const seed = counts.seed ?? best?.seed ?? search.savedSeed;
+  return { ...counts, ...(seed !== undefined && { seed }) };
 }
 
+/** Resolves with the candidate that failed most often and one of its failing seeds, or with undefined if none failed. */
 async function compare(
   candidates: readonly [Candidate, ...Candidate[]],
   search: PlanSearch,
-): Promise<Candidate> {
+): Promise<{ readonly candidate: Candidate; readonly seed: number } | undefined> {
   const scores = new Map(candidates.map((each) => [each, createCounts(each)]));
   const getFailures = (candidate: Candidate): number => scores.get(candidate)?.failures ?? 0;
+  const createWinner = (candidate: Candidate) => {
+    const seed = scores.get(candidate)?.seed;
+    return seed === undefined ? undefined : { candidate, seed };
+  };
   while (!search.budget.isSpent(comparingShare)) {
     for (const [candidate, earlier] of scores) {
       let counts = earlier;
@@ -82,14 +95,13 @@ async function compare(
         counts = next;
       }
       scores.set(candidate, counts);
-      if (counts.failures >= failuresToWin) return candidate;
+      if (counts.failures >= failuresToWin) return createWinner(candidate);
     }
   }
   const best = candidates.reduce((one, each) =>
     getFailures(each) > getFailures(one) ? each : one,
   );
-  // Only the last candidate, which is the plan of the saved run, is known to show the bug at all.
-  return getFailures(best) > 0 ? best : (candidates.at(-1) ?? best);
+  return createWinner(best);
 }
 
 /** Yields the runs that follow one of this candidate, as long as none of them fails. */

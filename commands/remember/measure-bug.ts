@@ -93,6 +93,7 @@ export async function measureBug(
   };
   const measured = await findPlan(candidates, {
     budget,
+    savedSeed: subject.plan.seed,
     enoughFailures: enoughFailures[kind],
     showsBug,
     onRun,
