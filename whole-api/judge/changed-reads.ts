@@ -4,7 +4,7 @@ import { isWithin } from '../observations/answers.ts';
 import { type CompareStep, type Step, listWrites } from '../../core/api/script.ts';
 import type { Difference, ObservedDifference, Transcript } from '../observations/transcript.ts';
 import type { Controls } from './controls.ts';
-import { type Finding, Narrator, declareIntended, isWhole, nameFault } from './finding.ts';
+import { type Finding, Narrator, declareKeepingRead, isWhole, nameFault } from './finding.ts';
 import {
   keepEssential,
   keepRelated,
@@ -312,7 +312,6 @@ function describe(transcript: Transcript, seen: ObservedDifference): Finding {
       narrator.formatAnswer(isReplica ? `on ${writer}` : 'before the fault', before),
       narrator.formatAnswer(isReplica ? `on ${other}` : 'after the fault', after),
     ],
-    // Without the read, no other loss would show in it either.
-    declaration: declareIntended(isWhole(field) ? operation : read.operation, field),
+    declaration: declareKeepingRead(read.operation, field, operation),
   };
 }

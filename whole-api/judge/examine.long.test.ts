@@ -75,6 +75,11 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     expect((await simulate(defineTickets(['lazy']), 'stop:all')).valid).toBe('valid');
   });
 
+  it('finds a renewed lifetime, although it counts down through its old value', async () => {
+    const { run: saved } = await findFailure('renews', 'kill:all');
+    expect(saved.results.reason).toMatch(/^a restart changed the answer .*: minutesLeft was/);
+  });
+
   it('passes a value that returns by itself, and mentions it', async () => {
     const { run: saved } = await simulate(defineTickets(['slow']), 'kill:all');
     expect(saved.results.valid).toBe('valid');

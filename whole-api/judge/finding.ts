@@ -179,6 +179,11 @@ export function isWhole(field: string): boolean {
   return field === '' || field === statusField;
 }
 
+/** Leaves out the write in place of a whole read, in which no other loss would show any more. */
+export function declareKeepingRead(read: string, field: string, write: string): string {
+  return declareIntended(isWhole(field) ? write : read, field);
+}
+
 export function declareIntended(operation: string, field = ''): string {
   return isWhole(field) ? `without: ['${operation}']` : `ignore: ['${operation} ${field}']`;
 }

@@ -12,7 +12,7 @@ import type { Controls } from './controls.ts';
 import {
   type Finding,
   Narrator,
-  declareIntended,
+  declareKeepingRead,
   describeDifference,
   isWhole,
   nameFault,
@@ -245,9 +245,10 @@ function describe(transcript: Transcript, found: Divergence): Finding {
     { field, before: after, after: before },
     'is %, but % without it',
   );
+  const operation = listWrites(steps).at(-1)?.operation ?? '';
   return {
     summary: `${nameFault(steps)} changed the later answer of ${text}: ${change}`,
-    operation: listWrites(steps).at(-1)?.operation ?? '',
+    operation,
     field,
     steps,
     requests: [...narrator.listSteps(), ...(step.kind === 'write' ? [] : [text])],
@@ -257,6 +258,6 @@ function describe(transcript: Transcript, found: Divergence): Finding {
       narrator.formatAnswer('without the fault', answers[0]),
       narrator.formatAnswer('with the fault', answers[1]),
     ],
-    declaration: declareIntended(request.operation, field),
+    declaration: declareKeepingRead(request.operation, field, operation),
   };
 }

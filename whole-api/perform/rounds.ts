@@ -112,10 +112,12 @@ export class Rounds {
     const { hasVirtualTime } = worldTraits[this.#run.test.plan.world];
     await this.#writeSome(this.#write);
     if (isLast) await this.#writeMissed(this.#write);
-    if (fault?.kind === 'power') await this.#writeUntilUnsynced();
     const share = longPauseShares[this.#run.cluster.nodes.length === 1 ? 'alone' : 'cluster'];
     const virtualMs = this.#rng.float() < share ? longPauseMs : quietMs.virtual;
     const durationMs = hasVirtualTime ? virtualMs : quietMs.real;
+    if (durationMs === longPauseMs && this.#mayWrite())
+      await this.#source.writeLargeNumbers(this.#write);
+    if (fault?.kind === 'power') await this.#writeUntilUnsynced();
     await this.#sequence.perform({ kind: 'pause', id: this.#nextId++, durationMs });
     const reads = await this.#findReads();
     // A restart of all nodes can repair a replica.

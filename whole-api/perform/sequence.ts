@@ -31,6 +31,8 @@ import { LockoutWatch } from './lockout.ts';
 
 /** A background job may need much longer to restore a value. Without `--settle`, it gets this long. */
 const catchUpMs = { virtual: 180_000, real: 30_000 };
+/** A lifetime that a restart has renewed counts down through its old value. One that has returned stays for this long. */
+const stayMs = 65_000;
 const maxProbes = 4;
 /** A state counts as torn only after this many reads, because a random answer differs from any other run. */
 const readsToConfirm = 12;
@@ -288,11 +290,18 @@ export class Sequence implements Disposable {
         ? seen.filter((each) => this.#isNew(each))
         : [];
     const readings = new Map(open.map(({ read, answers: [answer] }) => [read, { read, answer }]));
-    const later = await this.#reader.converge([...readings.values()], {
-      ...options,
-      settleMs: catchUpMs[worldTraits[world].hasVirtualTime ? 'virtual' : 'real'] - defaultSettleMs,
-      waitsFor: (each) => open.some((other) => overlaps(each, other)),
-    });
+    const { hasVirtualTime } = worldTraits[world];
+    const converge = (settleMs: number): Promise<ReadDifference[]> =>
+      this.#reader.converge([...readings.values()], {
+        ...options,
+        settleMs,
+        waitsFor: (each) => open.some((other) => overlaps(each, other)),
+      });
+    const later = await converge(catchUpMs[hasVirtualTime ? 'virtual' : 'real'] - defaultSettleMs);
+    if (hasVirtualTime && open.some((each) => !later.some((other) => overlaps(each, other)))) {
+      await this.#reader.pause(stayMs);
+      later.push(...(await converge(0)));
+    }
     const { gone = [], lasting = [] } = Object.groupBy(seen, (each) =>
       open.includes(each) && !this.#reader.isOver() && !later.some((other) => overlaps(each, other))
         ? 'gone'

@@ -23,6 +23,8 @@ const plainValues = 4;
 /** This share of the reads names one of the last few values that writes have named. */
 const recentShare = 0.3;
 const recentValues = 2;
+/** As a lifetime, it outlasts a long pause even in milliseconds. */
+const largeInteger = 100_000;
 /** The records that a request may nest, apart from those that it must. */
 const maxDepth = 6;
 /** The parts that a request may have, apart from those that it must, and the limit for those. */
@@ -178,6 +180,26 @@ export class ArgumentSource {
         this.#suggested.getOrInsert(place.slot, [...values, ...longerTexts]);
     }
     return named.flatMap(({ scores }) => scores);
+  }
+
+  /** Returns a request with a large value for one of its numbers, or undefined if it has none. */
+  enlarge(draft: Draft): Draft | undefined {
+    const numbers = draft.leaves.filter(
+      ({ place, shape, known }) =>
+        shape.type === 'integer' && known === undefined && place.path[0] !== 'params',
+    );
+    if (numbers.length === 0) return undefined;
+    const { place, shape } = this.#rng.pick(numbers);
+    const value = Math.min(largeInteger, shape.max ?? Infinity);
+    return {
+      ...draft,
+      args: replaceAt(
+        draft.args,
+        place.path,
+        shape.encoding === 'decimal' ? String(Math.floor(value)) : Math.floor(value),
+      ),
+      scores: [],
+    };
   }
 
   /** Lists an accepted request once with each value that one of its leaves has never had. A refusal then blames that value alone. */

@@ -22,6 +22,7 @@ const minWritesInFocus = 5;
 /** The share of accepted writes that are repeated with another value. */
 const variedShare = 0.2;
 const maxReads = 120;
+const maxLargeWrites = 6;
 const usualRetries = 8;
 
 export interface RequestOptions {
@@ -109,6 +110,19 @@ export class RequestSource {
     }
     await this.#vary(draft, send);
     return true;
+  }
+
+  /** Sends a few accepted operations with a large number. If that is a lifetime, a long pause visibly shortens it. */
+  async writeLargeNumbers(send: Send): Promise<void> {
+    const accepted = this.#focus.filter((each) => (this.#counts.get(each)?.accepted ?? 0) > 0);
+    const candidates = this.#rng.shuffle(
+      [...accepted, ...accepted].filter((each) => !isDeletion(each)),
+    );
+    let left = maxLargeWrites;
+    for (const operation of candidates) {
+      const draft = this.#arguments.enlarge(this.#arguments.draw(operation, 0.8));
+      if (draft !== undefined && left-- > 0) await this.#send(draft, send, true);
+    }
   }
 
   /** Lists one read of each operation, for a system without data. Objects that it has from the start are looked up. */

@@ -10,6 +10,9 @@ is_broken = bug == "broken" and len(tickets) > 0
 caught_up = started + 60 if bug == "slow" and len(tickets) > 0 else 0
 if bug == "counter":
     state["issued"] = len(tickets)
+if bug == "renews":
+    for each in tickets.values():
+        each["at"] = started
 if bug == "flag":
     for each in tickets.values():
         each["urgent"] = False
@@ -49,6 +52,8 @@ def handle(method, parts, body):
     if (method, parts) == ("GET", ["tickets"]):
         if time.time() < caught_up:
             return []
+        if bug == "renews":
+            return len(tickets)
         return random.sample([*tickets.values()], len(tickets))
     if (method, parts) == ("POST", ["tickets"]):
         if dialed:
@@ -70,6 +75,8 @@ def handle(method, parts, body):
     if ticket and method == "DELETE":
         del tickets[parts[1]]
         save()
+    if ticket and bug == "renews":
+        return {"minutesLeft": int((ticket["at"] + 3630 - time.time()) / 60)}
     return ticket
 
 
