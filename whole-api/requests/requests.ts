@@ -48,6 +48,8 @@ export class RequestSource {
   readonly #swept = new Set<string>();
   /** The reads that have been accepted, by their text. They may find an object that was deleted since. */
   readonly #earlierReads = new Map<string, ApiRequest>();
+  /** The writes whose last request got no answer. */
+  readonly #silent = new Set<ApiOperation>();
   readonly #creators = new Set<ApiOperation>();
   /** The reads that were looked up since a further write operation was accepted. */
   readonly #lookedUp = new Set<ApiOperation>();
@@ -215,8 +217,11 @@ export class RequestSource {
     const wasAccepted = isAccepted(answer);
     this.#arguments.learn(draft, answer);
     if (wasAccepted && this.#known.addAnswer(operation, id, answer)) this.#creators.add(operation);
-    // It may stream or block, and each further attempt would cost a timeout.
-    if (answer.status === 0) this.#weights.delete(operation);
+    // It may stream or block, and each further attempt would cost a timeout. But a service may also close a
+    // connection after another operation's error.
+    if (answer.status === 0 && this.#silent.has(operation)) this.#weights.delete(operation);
+    if (answer.status === 0) this.#silent.add(operation);
+    else this.#silent.delete(operation);
     if (wasAccepted && (this.#counts.get(operation)?.accepted ?? 0) === 0) this.#lookedUp.clear();
     // Only the first success of an operation counts among its retries and variations.
     const isFirst = wasAccepted && this.#counts.get(operation)?.accepted === 0;

@@ -369,3 +369,11 @@ it('takes the values that the prose of a field quotes', async () => {
   expect(sent).toContain('POST /jobs {"name":"a.test."}');
   expect(sent).toContain('POST /jobs {"name":"b.test."}');
 });
+
+it('posts to the root of a tree, unless another operation has that route', async () => {
+  const post = { post: {} };
+  const paths = { '/tree/{path}': post, '/users': post, '/users/{name}': post };
+  const sent = await generate({ 'api.json': { openapi: '3.0.3', paths } });
+  expect(sent).toContain('POST /tree/');
+  expect(sent).not.toContain('POST /users/');
+});

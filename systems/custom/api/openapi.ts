@@ -96,7 +96,8 @@ function toOperation(route: Route, context: Context): HttpOperation {
   const path = names.map((name): Field => {
     const parameter = parameters.find((each) => each.in === 'path' && each.name === name);
     const field = toField({ type: 'string', ...parameter, name, required: true }, context);
-    return { ...field, shape: toName(field.shape), context: findCollection(template, name) };
+    const shape = toName(field.shape, mayNameRoot(route, name, context));
+    return { ...field, shape, context: findCollection(template, name) };
   });
   const body = findBody(given, parameters, context);
   const fields: Field[] = [
@@ -175,9 +176,29 @@ function listExamples({ example, examples }: JsonObject, documents: Documents): 
   );
 }
 
-/** An empty segment or a symbol would lead to another route. */
-function toName(shape: Shape): Shape {
-  return shape.kind === 'leaf' && shape.type === 'string' ? { ...shape, type: 'name' } : shape;
+/** An empty segment or a symbol would usually lead to another route. */
+function toName(shape: Shape, mayBeEmpty: boolean): Shape {
+  if (shape.kind !== 'leaf' || shape.type !== 'string') return shape;
+  return {
+    ...shape,
+    type: 'name',
+    examples: [...(shape.examples ?? []), ...(mayBeEmpty ? [''] : [])],
+  };
+}
+
+/** `POST /folders/{path}` may create the child of an object in a tree, whose root has the empty path. */
+function mayNameRoot(
+  { method, template }: Route,
+  name: string,
+  { document, documents }: Context,
+): boolean {
+  const ending = `/{${name}}`;
+  if (method !== 'POST' || !template.endsWith(ending)) return false;
+  const paths = documents.follow(document.paths) as JsonObject;
+  const parent = template.slice(0, -ending.length);
+  return [paths[parent], paths[`${parent}/`]].every(
+    (item) => !isObject(item) || item.post === undefined,
+  );
 }
 
 const formType = 'application/x-www-form-urlencoded';
