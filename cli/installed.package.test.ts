@@ -232,10 +232,10 @@ describe('every command and entry point of the tarball', () => {
     expect(await dtest('compare latest latest')).toContain('throughput');
   });
 
-  it('remember refuses a bug that needs no fault, and replay searches for it', async () => {
+  it('remember excuses no bug that needs no fault, and replay searches for it', async () => {
     const flags = '-w sim -n 3 -t 1s --rate 100 --keys 1 --nemesis none --reads local --seed 1';
     await dtest(`run rw ${flags}`, [1]);
-    await dtest('remember latest --budget 4', [254]);
+    expect(await dtest('remember latest --budget 4')).toMatch(/^covers +nothing/m);
     expect(await dtest('replay latest --set reads=index --budget 2', [2])).toContain('a fix needs');
   });
 
