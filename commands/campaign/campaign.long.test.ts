@@ -51,7 +51,7 @@ describe('campaign', () => {
     ]);
   });
 
-  it('saves and reports one run of a bug that many seeds show', async () => {
+  it('saves and reports one seed of a bug that many seeds show', async () => {
     const tasks = new Set<object>();
     const own = join(store, 'once');
     const { bugs, outcomes } = await campaign({
@@ -64,9 +64,13 @@ describe('campaign', () => {
         for (const task of current) if (task.action === 'saving') tasks.add(task);
       },
     });
-    expect([outcomes.invalid, bugs.length, tasks.size]).toEqual([4, 1, 2]);
+    // The first failure is saved and annotated, and so is the shortest run of its experiment.
+    expect([outcomes.invalid, bugs.length, tasks.size]).toEqual([4, 1, 4]);
     const reports = globSync('*/2*/report.html', { cwd: own }).map((file) => join(own, file));
-    expect(reports).toEqual([join(bugs[0]!.example!.path!, 'report.html')]);
+    expect(reports.sort()).toEqual([
+      expect.any(String),
+      join(bugs[0]!.example!.path!, 'report.html'),
+    ]);
   });
 
   it('finishes the runs in progress when aborted, and can be resumed', async () => {

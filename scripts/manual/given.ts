@@ -29,6 +29,7 @@ const givens: Readonly<Record<string, (directory: string) => unknown>> = {
       '/jobs/{id}': { parameters, get: operation, put: operation },
     };
     writeFileSync(join(directory, 'openapi.json'), JSON.stringify({ openapi: '3.0.0', paths }));
+    writeFileSync(join(directory, 'api.http'), 'PUT /jobs/1 {"worker": "a"}');
   },
   certificates: async (directory) => {
     const cwd = join(directory, 'certs');

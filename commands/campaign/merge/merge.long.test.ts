@@ -21,7 +21,8 @@ function comparable(summary: CampaignSummary): unknown {
   const bugs = rest.bugs.map((bug) => ({
     ...bug,
     example: { ...bug.example, path: null },
-    otherExamples: bug.otherExamples?.map((other) => ({ ...other, path: other.path !== null })),
+    // Each shard saves its own example, which one machine may only name.
+    otherExamples: bug.otherExamples?.map((other) => ({ ...other, path: null })),
   }));
   return { ...rest, bugs, failures: groups, combinations };
 }
