@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { tryFile } from './testing/try-file.ts';
 
-function tryStore(nodes: number, requests: readonly string[]) {
+function tryStore(nodes: number, requests: readonly string[], more = '') {
   const fields = `nodes: ${nodes},
     command: ({ host, port, id }) => [process.execPath, 'server.mjs', host, String(port), id],
-    nodesTalk: false,
+    nodesTalk: false,${more}
     client: http({ ${requests.join(',\n')} }),`;
   return tryFile('json-store.js', fields);
 }
@@ -32,9 +32,10 @@ it('sends the operations of a queue', async () => {
   ]);
 });
 
-it('accepts a counter without keys', async () => {
+it('accepts a counter that is declared to have no keys', async () => {
   const counter = ["read: 'GET /count -> value'", "increment: 'POST /next -> value'"];
-  const { valid, findings } = await tryStore(1, counter);
+  await expect(tryStore(1, counter)).rejects.toThrow('expected every update to have a key');
+  const { valid, findings } = await tryStore(1, counter, 'hasKeys: false,');
   expect(valid).toBe('valid');
   expect(findings.find(({ did }) => did.startsWith('counter'))?.result).toBe('good');
 });

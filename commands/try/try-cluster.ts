@@ -8,7 +8,7 @@ import { waitUntilReady } from '../../runner/phases/prepare-cluster.ts';
 import { type Session, openSession } from '../../runner/session.ts';
 import { ownerMark } from '../../worlds/shared/owner.ts';
 import { planSession } from '../../plan/session-plan.ts';
-import { listSupportedWorkloads } from '../../plan/registry/parts.ts';
+import { listSupportedWorkloads, resolveParts } from '../../plan/registry/parts.ts';
 import { whyFaultUnsupported } from '../../plan/worlds/compatibility.ts';
 import { calibrate } from './calibrate.ts';
 import { type ClusterTrial, clockOf, createKeySource, createTrial } from './create-trial.ts';
@@ -101,8 +101,11 @@ async function tryReadyCluster(request: ClusterTrial, trial: Trial): Promise<Tri
     };
   const [leader] = await sortLeaderFirst(trial);
   const isKeyless = leader !== undefined && (await ignoresKeys(trial));
-  for (const workload of listSupportedWorkloads(trial.system))
-    assertUpdatesHaveKeys(trial.system, cluster.world, workload);
+  for (const { name } of listSupportedWorkloads(trial.system)) {
+    // A workload moves the keys that a range or a transaction has in its value.
+    const { system, workload } = resolveParts(name, trial.system);
+    assertUpdatesHaveKeys(system, cluster.world, workload);
+  }
   if (isKeyless) {
     // Calibration needs an unused key.
     const checks = await runChecks({ ...trial, hasKeys: false }, leader, onProgress);
