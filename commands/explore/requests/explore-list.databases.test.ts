@@ -175,14 +175,16 @@ it('the rows of a worker are compared although it loads slowly', async () => {
 });
 
 it('rows that a retry does not repair are a doubt, and a failure if the request is atomic', async () => {
-  const { comparison, valid, reason } = await run('autocommit', buy, { faults: 'default' });
-  expect([valid, reason]).toEqual(['unknown', expect.stringContaining('`atomic`')]);
+  const { comparison } = await run('autocommit', buy, { faults: 'default' });
   const { pin = '', finding } =
     comparison?.findings.find((each) => each.finding?.kind === 'retry') ?? {};
   expect(finding).toMatchObject({
     id: '[buy] extra sales (buyer=ann seats=1), wrong shows.sold (sold=3), wrong shows.version (version=2)',
     level: 'warning',
   });
+  // The whole exploration is invalid, because this service also has a race.
+  const { valid, reason } = await run('autocommit', buy, { pin });
+  expect([valid, reason]).toEqual(['unknown', expect.stringContaining('`atomic`')]);
   expect((await run('autocommit', { ...buy, atomic: ['buy'] }, { pin })).valid).toBe('invalid');
 });
 
