@@ -11,3 +11,12 @@ it("reaches a node although the process has the user's proxy", async () => {
   const response = await fetchDirectly(url, { signal: new AbortController().signal });
   expect(await response.text()).toBe('node');
 });
+
+it('keeps the headers of a response', async () => {
+  await using server = createServer((_, response) =>
+    response.writeHead(404, { 'x-index': '7' }).end(),
+  );
+  const url = `http://127.0.0.1:${await listen(server)}`;
+  const response = await fetchDirectly(url, { signal: new AbortController().signal });
+  expect([response.status, response.headers.get('X-Index')]).toEqual([404, '7']);
+});

@@ -29,5 +29,10 @@ export async function sendDirectly(
 /** Like `fetch`, but never through a proxy. */
 export async function fetchDirectly(url: string, options: DirectRequest): Promise<Response> {
   const response = await sendDirectly(url, options);
-  return new Response((await text(response)) || null, { status: response.statusCode ?? 500 });
+  const { statusCode: status = 500, headersDistinct } = response;
+  const headers = Object.entries(headersDistinct).map(([name, values = []]): [string, string] => [
+    name,
+    values.join(', '),
+  ]);
+  return new Response((await text(response)) || null, { status, headers });
 }
