@@ -81,7 +81,11 @@ export function monitorCluster(
       const incarnations = await listIncarnationSpans(nodes, recorder.nowNs);
       const history = recorder.history();
       const windows = listFaultWindows(history);
-      const wentDown = [...findNodesThatWentDown(history, windows, incarnations, test.nemeses)];
+      // A process that a request has asked to exit refuses connections while it shuts down.
+      const serving = incarnations.filter(
+        ({ exit }) => exit?.code !== 0 || test.system.traits?.mayBeAskedToExit !== true,
+      );
+      const wentDown = [...findNodesThatWentDown(history, windows, serving, test.nemeses)];
       const logSamples = context.logSampler?.samples;
       const seen = { incarnations, logSamples, startupLogs, logs: final, wentDown };
       const found = examineNodes(seen, { ...test, nemeses: start.nemeses, windows, restarts });

@@ -25,8 +25,7 @@ function assess(execution: Execution): TrialResult {
   const accepted = listAcceptedOperations(transcript);
   const sent = Map.groupBy(listWrites(transcript.steps), ({ operation }) => operation);
   const total = (hasTranscript(execution) ? execution.scope?.focus.length : undefined) ?? sent.size;
-  const unsent =
-    total > sent.size ? `; the time did not suffice to send ${count(total - sent.size)}` : '';
+  const unsent = total > sent.size ? `, and ${count(total - sent.size)} were not sent` : '';
   const came = `${count(accepted.size)} of ${plural(total, 'write operation')} were accepted${unsent}`;
   const result = accepted.size === 0 ? 'wrong' : 'good';
   const exchanges = [...sent]

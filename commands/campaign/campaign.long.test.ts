@@ -1,8 +1,9 @@
 import { globSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { type CampaignOptions, type CampaignStep, campaign } from '../../index.ts';
+import { readTest } from '../shared/readers/read-test.ts';
 import { readResults, smallCampaign } from './testing/small-campaign.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-campaign-api-'));
@@ -67,9 +68,12 @@ describe('campaign', () => {
     // The first failure is saved and annotated, and so is the shortest run of its experiment.
     expect([outcomes.invalid, bugs.length, tasks.size]).toEqual([4, 1, 4]);
     const reports = globSync('*/2*/report.html', { cwd: own }).map((file) => join(own, file));
-    expect(reports.sort()).toEqual([
-      expect.any(String),
-      join(bugs[0]!.example!.path!, 'report.html'),
+    const { path, seed } = bugs[0]!.example!;
+    expect(reports).toContain(join(path!, 'report.html'));
+    const tests = await Promise.all(reports.map((file) => readTest(dirname(file))));
+    expect(tests.map(({ plan }) => [plan.seed, plan.cut !== undefined]).sort()).toEqual([
+      [seed, false],
+      [seed, true],
     ]);
   });
 

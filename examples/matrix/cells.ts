@@ -93,7 +93,8 @@ export const matrix: Readonly<Record<Row, Readonly<Record<Shape, Entry>>>> = {
     peers: {
       defect: 'permanent-eviction',
       guarantee: /^one leader remained.*reports no terms/,
-      violation: /^split brain: .* claimed to lead .*after all faults were healed/,
+      violation:
+        /^split brain: (?:.*; later, split brain: )?\d nodes claimed to lead after all faults were healed/,
     },
     standby: 'A standby without a port cannot be asked who leads.',
     keyless: 'An election has no keys in any shape.',

@@ -310,12 +310,7 @@ export function findNodesThatWentDown(
     lastResponseNs.delete(node);
     if (sinceNs === undefined) continue;
     const isSameProcess = incarnations.some(
-      // A process that then exits by itself was shutting down, and its exit is a finding anyway.
-      (each) =>
-        each.node === node &&
-        each.startNs < sinceNs &&
-        each.endNs > timeNs &&
-        each.exit?.code !== 0,
+      (each) => each.node === node && each.startNs < sinceNs && each.endNs > timeNs,
     );
     const isFaulted = disruptive.some(
       (window) => covers(window, timeNs) && mayAffect(window, node),

@@ -15,7 +15,7 @@ const roundLengths = [8, 20, 40, 60];
 const maxExcessRefusals = 80;
 /** Before the reads, work in the background gets this long to finish. */
 const quietMs = { virtual: 1200, real: 300 };
-/** In virtual time, some rounds let a minute pass, so that lifetimes have visibly run down. Few objects have one, so it takes many such rounds. */
+/** In virtual time, some rounds let a minute pass, so that lifetimes have visibly run down. */
 const longPauseMs = 65_000;
 /** The share of those rounds. Nodes that talk to each other are expensive to simulate for that long. */
 const longPauseShares = { alone: 0.5, cluster: 0.02 };
@@ -24,9 +24,11 @@ const maxArmedWrites = 100;
 const roundsBeforeCrash = 3;
 /** A missed write may need the object of another one, which comes after it. */
 const turnsForMissed = 3;
+/** With the usual retries, a group of hopeless writes would cost a thousand requests. */
 const retriesForMissed = 3;
 /** A trial retries more in each turn, so that it reaches every operation of a large API within its time. */
 const retriesOfTrial = [1, 3, 8, 8, 8, 8, 8, 8];
+/** A user waits for `dtest try`, and hundreds of operations would take many minutes. */
 const maxTrialMs = 60_000;
 /** The share of crashes that wait for a long request. */
 const longShare = 0.9;

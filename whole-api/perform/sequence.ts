@@ -1,15 +1,15 @@
 // Performs the steps of the workload `api`, whether they are being generated or repeated.
 import { isWithin } from '../observations/answers.ts';
-import { type ApiDescription, type ApiDriver } from '../../core/api/description.ts';
-import {
-  type CompareStep,
-  type CrashStep,
-  type ProcessState,
-  type ScriptedFault,
-  type ScriptedRequest,
-  type Step,
-  type Survey,
-  type SurveyStep,
+import type { ApiDescription, ApiDriver } from '../../core/api/description.ts';
+import type {
+  CompareStep,
+  CrashStep,
+  ProcessState,
+  ScriptedFault,
+  ScriptedRequest,
+  Step,
+  Survey,
+  SurveyStep,
 } from '../../core/api/script.ts';
 import type { ObservedDifference, Transcript } from '../observations/transcript.ts';
 import { statusField } from '../observations/transcript.ts';

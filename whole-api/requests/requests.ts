@@ -22,6 +22,7 @@ const minWritesInFocus = 5;
 /** The share of accepted writes that are repeated with another value. */
 const variedShare = 0.2;
 const maxReads = 120;
+/** More would overwrite much of what a round has written. */
 const maxLargeWrites = 6;
 const usualRetries = 8;
 
@@ -117,6 +118,7 @@ export class RequestSource {
   /** Sends a few accepted operations with a large number. If that is a lifetime, a long pause visibly shortens it. */
   async writeLargeNumbers(send: Send): Promise<void> {
     const accepted = this.#focus.filter((each) => (this.#counts.get(each)?.accepted ?? 0) > 0);
+    // Each gets two draws, because its number may be optional.
     const candidates = this.#rng.shuffle(
       [...accepted, ...accepted].filter((each) => !isDeletion(each)),
     );

@@ -50,6 +50,12 @@ describe('sharded campaigns', () => {
     ];
     expect(merged.done).toBe(12);
     expect(comparable(merged)).toEqual(comparable(whole));
+    const listSavedSeeds = ({ bugs }: CampaignSummary): number[] =>
+      bugs.flatMap(({ otherExamples = [] }) =>
+        otherExamples.flatMap(({ path, seed }) => (path === null ? [] : seed)),
+      );
+    expect(listSavedSeeds(merged)).toEqual([2]);
+    expect(listSavedSeeds(whole)).toEqual([]);
     const again = await merge({ folders: [whole.path], store: at('again') });
     expect(resultsIn(merged)).toBe(resultsIn(again));
     const saved = merged.failures.flatMap(({ examples }) =>
