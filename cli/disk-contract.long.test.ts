@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
-import { beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
 import { exitCodes } from '../core/verdict/exit-codes.ts';
 import { pointLatestAt } from '../results/latest.ts';
@@ -52,8 +52,11 @@ export const scenarios = {
   },
 };`;
 
-beforeAll(async () => {
-  await using reserved = await reservePorts(2);
+// The steps use these ports for a minute, in which another test must not get them.
+const reserved = await reservePorts(2);
+afterAll(() => reserved[Symbol.asyncDispose]());
+
+beforeAll(() => {
   const [port, other] = reserved.ports;
   const readme = [
     `node server.js --port ${port}`,
