@@ -1,5 +1,6 @@
 import { closeSync, readSync, writeSync } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
+import { findTermination } from '../core/concurrent/termination.ts';
 import type { PageStore } from '../core/history/event-pages.ts';
 import { openUnnamedFile } from '../core/host/files.ts';
 
@@ -32,6 +33,27 @@ export function createPageFile(directory: string, onOpen?: () => void): PageStor
       return createLoader(place) as () => Data;
     },
   };
+}
+
+/**
+ * Returns a store whose pages can be read only for `graceMs` after a termination, which is then thrown. A pass over
+ * millions of events blocks the thread, so no timer could abandon it.
+ */
+export function stopAfterTermination(
+  store: PageStore,
+  signal: AbortSignal | undefined,
+  graceMs: number,
+): PageStore {
+  let deadlineMs = Infinity;
+  signal?.addEventListener('abort', () => (deadlineMs = performance.now() + graceMs));
+  const guard =
+    <Data>(load: () => Data) =>
+    (): Data => {
+      const termination = performance.now() >= deadlineMs ? findTermination(signal) : undefined;
+      if (termination !== undefined) throw termination;
+      return load();
+    };
+  return { save: (data) => guard(store.save(data)) };
 }
 
 interface Place {

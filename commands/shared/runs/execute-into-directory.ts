@@ -23,13 +23,16 @@ import { type TestRequest, createTest } from '../../../plan/create-test.ts';
 import { followSimulation } from '../../../plan/follow-simulation.ts';
 import { shiftLabels } from '../../../worlds/simulator/linux/node-log.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
-import { createPageFile } from '../../../results/page-file.ts';
+import { createPageFile, stopAfterTermination } from '../../../results/page-file.ts';
 import { tuneForLongHistory } from '../v8-flags.ts';
 
 export interface RecordingRequest extends TestRequest {
   /** Called once the nodes have started, which may reveal further secrets. */
   readonly createRecord?: () => TestRecord;
 }
+
+/** After a termination, a long history may be read for this long. The summary needs the rest of the deadline. */
+const checkingGraceMs = 5000;
 
 /** Executes a test and writes its events to the run's directory as they happen. */
 export async function executeIntoDirectory(
@@ -49,7 +52,8 @@ export async function executeIntoDirectory(
     await using statusSamples = await openJournal<StatusSample>(
       join(directory.path, statusSamplesFile),
     );
-    const store = createPageFile(directory.path, tuneForLongHistory);
+    const pages = createPageFile(directory.path, tuneForLongHistory);
+    const store = stopAfterTermination(pages, listener.signal, checkingGraceMs);
     const sink = { ...journal, paging: { store } };
     const execute = (own: ExecutionListener): Promise<Execution> =>
       request.world.time === undefined

@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { CheckContext } from '../../../core/verdict/checker.ts';
 import { type Outcome, exitCodeAfterFailedWrite } from '../../../core/verdict/exit-codes.ts';
+import { Termination } from '../../../core/concurrent/termination.ts';
 import type { Json } from '../../../core/json.ts';
 import type { Artifact } from '../../../core/run/reporter.ts';
 import type { Plan, PlannedOperation, Results, Run } from '../../../core/run/run.ts';
@@ -236,7 +237,10 @@ export async function recordRun(
         { ...listener, onRecorded },
       ).catch(abort),
     evaluate,
-  );
+  ).catch((error: unknown) => {
+    if (!(error instanceof Termination)) throw error;
+    return abort(new Error(`its check was ${error.message}; \`dtest report\` completes it`));
+  });
   await assertStartsWithoutCrash(plan, parts, execution).catch(abort);
   const saved = describeTest();
   const run: Run & WithStatusSamples = {
