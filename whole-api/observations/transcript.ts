@@ -30,7 +30,7 @@ export interface ObservedDifference extends Difference {
   /** What lay between the two answers. `pause` has the position of that pause. */
   readonly across: 'fault' | 'replica' | { readonly pause: number };
   readonly answers: readonly [before: ApiAnswer, after: ApiAnswer];
-  /** The time between them. */
+  /** The time from the first until the field had the value of the second. */
   readonly elapsedMs: number;
   /** The nodes that gave them. */
   readonly nodes: readonly [before: string, after: string];

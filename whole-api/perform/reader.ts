@@ -4,6 +4,7 @@ import { type ApiAnswer, isAccepted, isUnavailable } from '../../core/api/descri
 import type { ScriptedRequest } from '../../core/api/script.ts';
 import type { Difference, ObservedDifference } from '../observations/transcript.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import type { RunContext } from '../../runner/run-context.ts';
 import type { Requester } from './requester.ts';
 import { ClusterFailure } from './step-faults.ts';
@@ -21,18 +22,32 @@ export interface Reading {
   readonly answer: ApiAnswer;
 }
 
-export type ReadDifference = Difference & Pick<ObservedDifference, 'read' | 'answers'>;
+export interface ReadDifference extends Difference, Pick<ObservedDifference, 'read' | 'answers'> {
+  /** When the field was first read with the value that it then kept. */
+  readonly sinceNs: number;
+}
 
+interface TimedAnswer {
+  readonly answer: ApiAnswer;
+  readonly atNs: number;
+}
+
+/** Lists how the last of the later answers differs from that of a reading. */
 function compareAnswers(
-  read: ScriptedRequest,
-  answers: ReadDifference['answers'],
+  { read, answer }: Reading,
+  later: readonly TimedAnswer[],
   masks: Masks,
 ): ReadDifference[] {
-  return listDifferences(read.operation, answers, masks).map((each) => ({
-    ...each,
-    read,
-    answers,
-  }));
+  const last = later.at(-1);
+  if (last === undefined) return [];
+  const compare = (other: TimedAnswer): Difference[] =>
+    listDifferences(read.operation, [answer, other.answer], masks);
+  const differences = compare(last);
+  const earlier = differences.length === 0 ? [] : later.slice(0, -1).map(compare);
+  return differences.map((each) => {
+    const first = 1 + earlier.findLastIndex((all) => !all.some((other) => sameData(each, other)));
+    return { ...each, read, answers: [answer, last.answer], sinceNs: (later[first] ?? last).atNs };
+  });
 }
 
 export interface ConvergeOptions {
@@ -98,9 +113,9 @@ export class Reader {
   async readUnmasked(readings: readonly Reading[]): Promise<ReadDifference[]> {
     const found: ReadDifference[] = [];
     for (let turn = 0; turn < readsAfterPause; turn++) {
-      for (const { read, answer } of readings) {
-        const later = await this.read(this.#getWriter(), read);
-        found.push(...compareAnswers(read, [answer, later], {}));
+      for (const reading of readings) {
+        const later = await this.#readTimed(this.#getWriter(), reading.read);
+        found.push(...compareAnswers(reading, [later], {}));
       }
     }
     return found;
@@ -147,17 +162,15 @@ export class Reader {
     const endNs = recorder.nowNs() + 1e6 * settleMs;
     let open = readings
       .filter(({ read }) => !isMasked(read.operation, masks))
-      .map((each) => ({ ...each, later: [] as ApiAnswer[] }));
+      .map((each) => ({ ...each, later: [] as TimedAnswer[] }));
     if (countsAs !== undefined) this.#count(open, countsAs);
-    const compare = (
-      { read, answer, later }: (typeof open)[number],
-      used = masks,
-    ): ReadDifference[] => compareAnswers(read, [answer, later.at(-1) ?? answer], used);
+    const compare = (each: (typeof open)[number], used = masks): ReadDifference[] =>
+      compareAnswers(each, each.later, used);
     for (let delayMs = repeatAfterMs; open.length > 0; delayMs *= 3) {
       for (const each of open) {
         // Time passes for the writer too.
         if (writer !== undefined) each.answer = await this.read(writer, each.read);
-        each.later.push(await this.read(node, each.read));
+        each.later.push(await this.#readTimed(node, each.read));
       }
       open = open.filter((each) => compare(each).length > 0);
       const leftMs = (endNs - recorder.nowNs()) / 1e6;
@@ -165,11 +178,14 @@ export class Reader {
       await this.pause(Math.min(delayMs, leftMs));
     }
     // A random answer differs from itself too, whereas a wrong one stays.
-    for (const each of open) each.later.push(await this.read(node, each.read));
+    for (const each of open) each.later.push(await this.#readTimed(node, each.read));
     const noise = learnNoise(
-      open.map(({ read: { operation }, later }) => ({ operation, answers: later.slice(-2) })),
+      open.map(({ read: { operation }, later }) => ({
+        operation,
+        answers: later.slice(-2).map(({ answer }) => answer),
+      })),
     );
-    const silent = open.find(({ later }) => later.at(-1)?.status === 0);
+    const silent = open.find(({ later }) => later.at(-1)?.answer.status === 0);
     if (silent !== undefined && countsAs !== undefined && !this.isOver())
       throw new ClusterFailure(`${node.id} no longer answers ${silent.read.operation}`);
     return this.isOver()
@@ -187,6 +203,10 @@ export class Reader {
 
   read(node: Node, read: ScriptedRequest): Promise<ApiAnswer> {
     return this.#requester.send(node, read, 'read');
+  }
+
+  async #readTimed(node: Node, read: ScriptedRequest): Promise<TimedAnswer> {
+    return { answer: await this.read(node, read), atNs: this.#run.recorder.nowNs() };
   }
 
   isOver(): boolean {

@@ -38,6 +38,8 @@ const maxProbes = 4;
 const readsToConfirm = 12;
 const noState: ProcessState = { operations: [], fields: [] };
 
+type ReadField = Pick<ReadDifference, 'read' | 'field'>;
+
 export class Sequence implements Disposable {
   readonly requester: Requester;
   readonly #run: RunContext;
@@ -237,8 +239,10 @@ export class Sequence implements Disposable {
       [before, after]: readonly [Node, Node],
     ): ObservedDifference[] => {
       const nodes = [before.id, after.id] as const;
-      const elapsedMs = (this.#run.recorder.nowNs() - startNs) / 1e6;
-      return found.map((each) => ({ ...each, stepId: id, across, nodes, elapsedMs }));
+      return found.map(({ sinceNs, ...each }) => {
+        const elapsedMs = (sinceNs - startNs) / 1e6;
+        return { ...each, stepId: id, across, nodes, elapsedMs };
+      });
     };
     for (const [pause, durationMs] of pausesMs?.entries() ?? []) {
       await this.#reader.pause(durationMs);
@@ -273,7 +277,7 @@ export class Sequence implements Disposable {
   }
 
   /** A field that has outlasted one wait is examined anyway, so no later step waits for it. */
-  #isNew({ read, field }: ReadDifference): boolean {
+  #isNew({ read, field }: ReadField): boolean {
     return !this.#differences.some(
       (other) => other.read.operation === read.operation && other.field === field,
     );
@@ -329,7 +333,7 @@ export class Sequence implements Disposable {
 }
 
 /** An object that expires meanwhile changes its whole answer, which does not restore its field. */
-function overlaps(one: ReadDifference, other: ReadDifference): boolean {
+function overlaps(one: ReadField, other: ReadField): boolean {
   return (
     one.read === other.read &&
     (isWithin(one.field, other.field) || isWithin(other.field, one.field))
