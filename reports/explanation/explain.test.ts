@@ -3,6 +3,7 @@ import type { HistoryEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import type { NodeStatus } from '../../core/cluster/node-status.ts';
+import { apiOps } from '../../core/api/description.ts';
 import { explain } from './explain.ts';
 import type { Records } from '../../diagnosis/scene.ts';
 import { formatExplanation } from './text.ts';
@@ -147,6 +148,23 @@ describe('an explanation on real processes', () => {
   it('infers from the acknowledged updates who led, if no node reports it', () => {
     expect(explainLoss(takeover)).toContain('n2 acknowledges 1 update from here to 4.500 s');
   });
+});
+
+it('a panic in a log without times is told with the first write that the service failed', () => {
+  const failure = { phase: 'info', error: '500 "oops"' };
+  const events = [
+    ...operate('n1', apiOps.write, 'POST /boards'),
+    ...operate('n1', apiOps.write, 'PATCH /cards/4', failure),
+    ...operate('n1', apiOps.write, 'PATCH /cards/5', failure),
+    ...operate('n1', apiOps.write, 'POST /boards'),
+  ].map((event, index) => ({ ...event, index, timeNs: index * 5e8 }) as HistoryEvent);
+  const summary = 'node n1 logged a panic';
+  const details = { panic: { count: 1, examples: [{ words: summary, node: 'n1' }] } };
+  const verdict = { checker: 'log-patterns', valid: 'invalid', summary, details } as const;
+  const plan = { concurrency: 1, world: 'local' } as Records['plan'];
+  expect(explain({ history: historyOf(events), results: { verdict }, plan })?.mainNotes).toContain(
+    'The first write that the service failed was PATCH /cards/4: 500 "oops"',
+  );
 });
 
 describe('a history with unusual values', () => {

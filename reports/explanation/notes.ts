@@ -1,4 +1,4 @@
-import { selectPeriod } from '../../core/history/read-history.ts';
+import { readOperations, selectPeriod } from '../../core/history/read-history.ts';
 import { apiOps } from '../../core/api/description.ts';
 import { describeFault } from '../../core/faults/fault-spans.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -82,9 +82,21 @@ function describeInvariant({ violation, rule }: Scene): string[] {
   return rule === undefined ? [] : [`The invariant "${labelInvariant(invariant)}" states: ${rule}`];
 }
 
-/** The workload `api` sends one request at a time, so the last one is the suspect of a crash. */
-function describeLastWrite({ history, toNs, plan }: Scene): string[] {
+/**
+ * The workload `api` sends one request at a time, so the last one is the suspect of a crash. A line in a log may
+ * have no time, and the suspect is then the first write that got a server error or no answer.
+ */
+function describeSuspectWrite({ history, toNs, plan, witness }: Scene): string[] {
   if (plan?.concurrency !== 1) return [];
+  if (witness.atNs === null) {
+    const { invoke, complete } =
+      readOperations(history).find(
+        (each) => each.invoke.op === apiOps.write && each.complete?.phase === 'info',
+      ) ?? {};
+    return isString(invoke?.value)
+      ? [`The first write that the service failed was ${invoke.value}: ${complete?.error}`]
+      : [];
+  }
   let last: OpEvent | undefined;
   for (const event of selectPeriod(history, -Infinity, toNs)) {
     if (event.phase === 'invoke') last = event;
@@ -99,7 +111,7 @@ function listAdvice(scene: Scene, links: Links): string[] {
   const { details } = scene.part;
   const evidence = getVerdictEvidence(scene.part);
   return [
-    ...describeLastWrite(scene),
+    ...describeSuspectWrite(scene),
     ...describeReportedFailure(scene),
     ...(evidence.kind === 'reports' && evidence.advice !== undefined ? [evidence.advice] : []),
     ...(mayExitByDesign(scene) ? [expectedExitHint] : []),
