@@ -9,7 +9,8 @@ import { commands } from './commands.ts';
 import { dispatch } from './dispatch.ts';
 import { getErrorExitCode } from './shared/errors.ts';
 import { guardProcess } from './shared/guard-process.ts';
-import { applyFatalError } from './shared/interrupt.ts';
+import { applyFatalError, getFatalError } from './shared/interrupt.ts';
+import { reportLateFailure } from './shared/late-failure.ts';
 
 /** Runs one command line, then exits the process with its exit code. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -27,11 +28,19 @@ export async function main(args: readonly string[]): Promise<void> {
   process.on('exit', () => tellHost({ kind: 'exit' }));
   await runCommandLine(args);
   const [outputError] = outputErrors;
-  if (outputError !== undefined) {
-    process.stderr.write(`dtest: standard output could not be written: ${outputError.message}\n`);
+  const unwritten = outputError && `standard output could not be written: ${outputError.message}`;
+  if (unwritten !== undefined) {
+    process.stderr.write(`dtest: ${unwritten}\n`);
     process.exitCode = exitCodeAfterFailedWrite(Number(process.exitCode ?? 0));
   }
-  exitWhenIdle(applyFatalError(Number(process.exitCode ?? 0)));
+  const exitCode = applyFatalError(Number(process.exitCode ?? 0));
+  if (exitCode !== exitCodes.valid) {
+    const reason = getFatalError() ?? unwritten ?? 'dtest failed after the test had passed';
+    await reportLateFailure({ exitCode, reason }).catch((error: unknown) =>
+      reportError(error, null),
+    );
+  }
+  exitWhenIdle(exitCode);
 }
 
 /** Runs a command line and sets `process.exitCode`, without exiting. */

@@ -1,7 +1,7 @@
 import { intensities } from '../core/faults/nemesis.ts';
 import { rngOf } from '../core/math/rng.ts';
 import { countMinority, listFailoverRoles } from '../core/system/roles.ts';
-import type { Mode, Plan } from '../core/run/run.ts';
+import type { Mode, Plan, PlannedFault } from '../core/run/run.ts';
 import {
   type FaultPlanOptions,
   type NemesisChoice,
@@ -18,6 +18,7 @@ import { findElectingRole, whyElectionsUnaimed } from './aimed-elections.ts';
 import { chooseUpgrade } from './choose-upgrade.ts';
 import { removeExcludedFaults } from './excluded-faults.ts';
 import type { FaultSchedule } from './fault-schedule.ts';
+import { createLeaderScope, dependsOnLeader, requireLeader } from './leader-faults.ts';
 import {
   type NemesisScope,
   chooseNemeses,
@@ -26,6 +27,7 @@ import {
   isAllFaults,
   listNamedVariants,
   mergeChoices,
+  namesFault,
   parseNemesis,
 } from './nemesis-choice.ts';
 import type { RunChoices } from './options.ts';
@@ -64,8 +66,15 @@ export function chooseFaults(
 ): FaultDraft & Pick<Plan, 'nemesisIntensity' | 'upgrade'> {
   const merged = draftFaults(options, context);
   const { nemesis = 'default', schedule } = options;
-  const named = schedule === undefined ? listNamedVariants(nemesis, createScope(context)) : [];
-  const draft = { ...merged, nemesis: [...new Set([...merged.nemesis, ...named])] };
+  const scope = createScope(context);
+  const named = schedule === undefined ? listNamedVariants(nemesis, scope) : [];
+  const names = [...new Set([...merged.nemesis, ...named])];
+  // The command that reproduces a run names the variants that a swarm drew, and those that `kill,-kill:one` left.
+  const isChosen =
+    worldTraits[context.world].hasVirtualTime ||
+    (context.swarm === null && nemesis.trim() !== 'default');
+  const aimed = aimAtLeader(merged.faults, isChosen ? names : named, scope);
+  const draft = { ...merged, nemesis: names, faults: aimed };
   const upgrade = chooseUpgrade(options.upgradeTo ?? [], context.parts.system, {
     ...context,
     ...draft,
@@ -74,6 +83,21 @@ export function chooseFaults(
   if (intensity === undefined) return { ...draft, ...upgrade };
   const faults = draft.faults.map((fault) => ({ intensity, ...fault }));
   return { ...draft, ...upgrade, nemesisIntensity: intensity, faults };
+}
+
+/** Makes the faults that these names select wait for the leader, if they depend on it. */
+function aimAtLeader(
+  faults: readonly PlannedFault[],
+  names: readonly string[],
+  scope: NemesisScope,
+): readonly PlannedFault[] {
+  return faults.map((planned) => {
+    const { kind, variant } = planned;
+    const nemesis = scope.known?.[kind];
+    const isNamed = namesFault(names.join(), `${kind}:${variant}`);
+    if (!isNamed || nemesis === undefined || !dependsOnLeader(nemesis, variant)) return planned;
+    return requireLeader(planned, scope);
+  });
 }
 
 /** Returns a plan with the faults of a schedule in place of its own. */
@@ -262,6 +286,7 @@ function createScope(context: FaultPlanContext): NemesisScope {
     isProtocol: worldTraits[world].hasVirtualTime && system.launch.isUserProgram !== true,
     aims: swarm?.isWide === true,
     hasNoLeader: system.traits?.hasNoLeader === true,
+    ...createLeaderScope(system, world, nodes),
     hasPacketLinks: () =>
       worldTraits[world].namespaceMechanisms !== undefined && usesNamespaces(system),
     outside: (kind) => findViolatedAssumption(system, kind, settings),

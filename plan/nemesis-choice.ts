@@ -10,6 +10,7 @@ import {
 import type { Database } from '../core/system/database.ts';
 import { findNearest } from '../core/options/nearest.ts';
 import { type Nemesis, targetsLeader } from '../core/faults/nemesis.ts';
+import type { LeaderScope } from './leader-faults.ts';
 import {
   type Role,
   type Topology,
@@ -32,7 +33,7 @@ import { targetsExactly } from './named-targets.ts';
 type Aim = Pick<NemesisChoice, 'role' | 'nodes' | 'peerRole'>;
 
 /** The context that determines which faults are available. */
-export interface NemesisScope {
+export interface NemesisScope extends LeaderScope {
   /** All nemeses by name. Default: the bundled ones. */
   readonly known?: Readonly<Record<string, Nemesis>>;
   readonly world: WorldName;

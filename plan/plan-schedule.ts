@@ -12,6 +12,7 @@ import { listNamedNodes } from '../runner/faults/fault-nodes.ts';
 import { type NemesisChoice, planFaults } from '../runner/faults/fault-plan.ts';
 import { formatDuration, parseDuration } from './options/durations.ts';
 import { type FaultSchedule, type ScheduledFault, nameEntry } from './fault-schedule.ts';
+import { dependsOnLeader, requireLeader } from './leader-faults.ts';
 import { targetsExactly } from './named-targets.ts';
 import { type NemesisScope, parseNemesis } from './nemesis-choice.ts';
 
@@ -77,6 +78,16 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
     ...(intensity === undefined ? {} : { intensity }),
     ...(file === undefined ? {} : { file }),
   };
+  const aimAtLeader = (planned: PlannedFault): PlannedFault => {
+    const isNamed = choices.some(
+      ({ nemesis, variants }) =>
+        nemesis.name === planned.kind &&
+        variants.length === 1 &&
+        dependsOnLeader(nemesis, planned.variant),
+    );
+    const isOpen = nodes === undefined && scheduled.recorded === undefined;
+    return isNamed && isOpen ? requireLeader(planned, scope) : planned;
+  };
   if (every !== undefined) {
     const endMs = Math.min(timeMs, parseTime(scheduled.until ?? formatDuration(timeMs), 'until'));
     const intervalMs = parseDuration(every, '"every"');
@@ -86,7 +97,7 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
       throw new Error(`expected time for a fault every ${every}, got that between ${between}`);
     }
     return drawn.map((each) => ({
-      ...each,
+      ...aimAtLeader(each),
       ...common,
       atMs: startMs + each.atMs,
       durationMs: durationMs ?? each.durationMs,
@@ -96,7 +107,7 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
   const [kind, variant] = [nemesis.name, rng.pick(variants)];
   const draw = rng.int(0, 2 ** 32 - 1);
   return [
-    {
+    aimAtLeader({
       atMs: startMs,
       durationMs: durationMs ?? defaultDurationMs,
       kind,
@@ -106,7 +117,7 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
       ...common,
       ...(scheduled.recorded && { fault: resolveRecorded(scheduled.recorded, choices, scope) }),
       isScheduled: true,
-    },
+    }),
   ];
 }
 

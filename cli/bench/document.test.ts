@@ -85,7 +85,7 @@ it('a cell that the delay mechanism limited is marked, and left out of the answe
   expect(text).toContain('limited by the delay mechanism (late timers)');
   expect(text).not.toContain('(slowest)');
   expect(buildBenchCharts(bench).sections[0]!.charts[1]).toMatchObject({
-    name: 'round-trip-1',
+    name: 'throughput-by-round-trip',
     names: ['0ms', '30ms'],
     series: [{ limited: [false, true] }, { limited: [false, true] }],
   });

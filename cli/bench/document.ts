@@ -12,6 +12,11 @@ import {
 import { buildCostTable, costCaption, explainDifference } from '../../reports/benchmark/costs.ts';
 import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
 import { describePinning, listNotes, listProblems } from '../../reports/benchmark/notes.ts';
+import {
+  buildSubjectTable,
+  listMeasuredSubjects,
+  listUnequalTerms,
+} from '../../reports/benchmark/subjects.ts';
 import { describeObjective } from '../../reports/benchmark/objectives.ts';
 import {
   type Block,
@@ -95,6 +100,10 @@ export function createBenchDocument(
     ...(hasEarlierBaseline(comparison) ? (comparison?.warnings ?? []) : []),
   ];
   const objectives = bench.objectives.map((each) => describeObjective(bench, each).sentence);
+  const unequal = [
+    ...listUnequalTerms(listMeasuredSubjects(bench)),
+    ...(comparison?.unequal ?? []),
+  ];
   const hasFault = bench.cells.some(({ fault }) => fault !== null);
   const report = bench.rounds.length === 0 ? `${path}/bench.json` : `${path}/bench-report.html`;
   const compared = comparison === null ? [] : createComparisonDocument(comparison, style).blocks;
@@ -105,6 +114,8 @@ export function createBenchDocument(
       ...compared.flatMap(({ elements }) => elements),
       gap,
       ...listMeasurements(measured, comparison),
+      gap,
+      table(buildSubjectTable(listMeasuredSubjects(bench))),
     ),
     detail(list([...listNotes(bench).flat(), ...notes]), gap, ...listFactRows(bench, path)),
     ...abridge(
@@ -112,6 +123,7 @@ export function createBenchDocument(
       spacing,
       createListRow('problem', problems, weights.evidence),
       createListRow('objective', objectives, weights.evidence),
+      createListRow('unequal', [...new Set(unequal)], weights.evidence),
       ...(comparison === null ? [] : listComparisonBlocks(comparison)),
       allowOmission(createListRow('why', explainDifference(measured, comparison), weights.detail)),
       createListRow('fault', listFaultLines(measured), weights.evidence),
@@ -176,7 +188,12 @@ function listComparisonBlocks(comparison: Comparison): Block[] {
   ];
 }
 
-function chooseNextStep({ command }: Bench, path: string, { exitCode }: Outcome): NextStep {
+function chooseNextStep(
+  { command, failures = [] }: Bench,
+  path: string,
+  { exitCode }: Outcome,
+): NextStep {
+  if (failures.length > 0) return { command, purpose: 'once you have solved the problem above' };
   if (exitCode !== exitCodes.valid) return { command, purpose: 'measures again' };
   return {
     command: `dtest compare ${shellQuote(path)} latest`,

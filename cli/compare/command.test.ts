@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { saveBench } from '../../commands/bench/compare/command/testing/saved-samples.ts';
+import { reportLateFailure } from '../shared/late-failure.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 
 const { directory, dtest, read } = createWorkspace();
@@ -32,8 +33,24 @@ describe('dtest compare', () => {
     expect(junit).toContain('failures="1"');
     expect(junit).toContain('<property name="command" value="dtest compare bench-old bench-slow');
     expect(page).toContain('▼ worse');
-    expect(page).toContain('data-chart="throughput-p99-1"');
+    expect(page).toContain('data-chart="p99-latency-by-throughput"');
     expect(page).not.toMatch(/(?:src|href)="https?:/u);
+  });
+
+  it('corrects its files if the command fails after they have shown a pass', async () => {
+    await dtest(
+      compare,
+      '--junit',
+      join(directory, 'late.xml'),
+      '--html',
+      join(directory, 'late.html'),
+      '--fail-on',
+      'throughput<-60%',
+    );
+    expect(read('late.html')).toContain('class="verdict valid"');
+    await reportLateFailure({ exitCode: 255, reason: 'the disk is full' });
+    expect(read('late.html')).toContain('class="verdict invalid"');
+    expect(read('late.xml')).toContain('the disk is full');
   });
 
   it.each([

@@ -16,6 +16,11 @@ it.each(['kill:n2', 'kill:one:n2', 'kill:n1,pause:one:n2'])(
   },
 );
 
+it('a fault for the leader is refused if the system has none', async () => {
+  const running = run({ ...options, workload: 'rw', system: 'quorum', nemesis: 'kill:leader' });
+  await expect(running).rejects.toThrow('the system "quorum" has no leader');
+});
+
 it('a fault on one node does not stand for the same fault on another', async () => {
   const result = await run({ ...options, workload: 'register', seed: 1, nemesis: fourKills });
   const killed = result.plan.faults.flatMap(({ nodes = [] }) => nodes);

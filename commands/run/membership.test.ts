@@ -17,11 +17,13 @@ it.each(['one', 'halfway', 'churn'])(
   },
 );
 
-it.each(['raft', 'ring'])(
+it.each([
+  ['raft', 'kill:leader'],
+  ['ring', 'kill:one'],
+])(
   'membership heals %s to the initial members, also if no leader is known',
-  async (system) => {
-    const commandLine =
-      'set -n 5 --set members=n1,n2,n3 --rate 10 --time 4s --nemesis-interval 200ms --nemesis kill:leader,membership:swap';
+  async (system, kill) => {
+    const commandLine = `set -n 5 --set members=n1,n2,n3 --rate 10 --time 4s --nemesis-interval 200ms --nemesis ${kill},membership:swap`;
     const { execution } = await simulate(planCommand(`${commandLine} --system ${system} --seed 1`));
     const ends = [...execution.history.events()]
       .filter(isFaultEvent)

@@ -101,6 +101,8 @@ export interface Node {
    * connections in its place, so that a client cannot tell that its request was never delivered.
    */
   refusesConnections?(): Promise<boolean>;
+  /** @internal Lists the executables of its processes, if they run on this machine. */
+  listExecutables?(): Promise<readonly string[]>;
   /** Returns the last 1 MiB of the node's output, across restarts. */
   logs(): Promise<string>;
 }

@@ -12,6 +12,8 @@ export interface FaultAim {
   readonly nodes?: readonly NodeId[];
   /** The leader when the targets were chosen. If another node leads, they move with it. */
   readonly leader?: NodeId;
+  /** Its variant was named, so on real nodes it waits until the leader is known and has no other fault. */
+  readonly needsLeader?: true;
   /** The role among whose nodes it chooses targets. Default: any role that allows faults. */
   readonly role?: string;
   /** The role at the other end of the links that it affects. Default: all nodes. */

@@ -7,6 +7,7 @@ import type { Settings } from '../options/settings.ts';
 import type { Validity } from '../verdict/verdict.ts';
 import type { RunFinding } from '../verdict/finding.ts';
 import type { RecordEntry } from '../verdict/obligations.ts';
+import type { Durability } from '../system/durability.ts';
 import type { Outcome } from '../verdict/exit-codes.ts';
 
 /** A saved benchmark (`bench.json`): its cells, and every round of each. */
@@ -28,6 +29,8 @@ export interface Bench {
   readonly failedWith?: Outcome;
   /** Absent if pinning was not attempted. */
   readonly pinning?: Pinning;
+  /** What each measured system was. Absent if not recorded. */
+  readonly subjects?: readonly BenchSubject[];
   readonly cells: readonly BenchCell[];
   /**
    * In execution order: round 1 of every cell, then round 2, and so on. Systems are interleaved.
@@ -52,6 +55,20 @@ export type Pinning = CpuAssignment | { readonly whyNot: string };
 export interface CpuAssignment {
   readonly generatorCpus: readonly number[];
   readonly nodeCpus: readonly number[];
+}
+
+/** A measured system with its settings, and what must be equal for a fair comparison. */
+export interface BenchSubject {
+  /** The `subject` of its cells. */
+  readonly name: string;
+  /** Such as `etcd 3.6.4`, or a fingerprint of the program. Null if dtest cannot see the program. */
+  readonly version: string | null;
+  /** What its histories were checked for, such as `linearizable`. */
+  readonly guarantee: string;
+  /** Null if dtest does not know it, as for most system files. */
+  readonly durability: Durability | null;
+  /** The number of nodes in each role. Absent if it has no roles. */
+  readonly roles?: Readonly<Record<string, number>>;
 }
 
 /** One configuration: a combination of the values of all varied parameters. */

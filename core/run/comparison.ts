@@ -19,6 +19,8 @@ export interface Comparison {
    */
   readonly overall?: readonly ComparedMetric[];
   readonly gates: readonly GateOutcome[];
+  /** The terms in which the measured systems differed, such as their guarantees. Absent if there are none. */
+  readonly unequal?: readonly string[];
   /** Other differences between the results, and reasons to distrust the metrics. */
   readonly warnings: readonly string[];
   /** A one-sentence summary. */
@@ -108,6 +110,8 @@ export interface GateOutcome {
   readonly roundsNeeded?: number | null;
   /** Present if the gate is inconclusive because the load generator limited a cell. */
   readonly isGeneratorLimited?: true;
+  /** Present if the server's CPU time per operation stood in for the metric in a cell that the load generator limited. */
+  readonly usesServerCpu?: true;
   /** Present if the outcome depends on an interval that contains the limit, and that more rounds would narrow. */
   readonly isNearLimit?: true;
   /** Descriptions of the metrics that decided the outcome. */

@@ -6,6 +6,7 @@ import type { Clock } from '../time/clock.ts';
 import type { Address, Link, Node, WorldName } from '../cluster/cluster.ts';
 import type { Companion, Container } from './container.ts';
 import type { Database } from './database.ts';
+import type { Durability } from './durability.ts';
 import type { Op, OpName, Outcome } from '../history/event.ts';
 import type { Exchange, ExchangeOptions } from './exchange.ts';
 import type { ExpectedExit } from '../cluster/incarnation.ts';
@@ -101,6 +102,8 @@ export interface Driver {
   createLoadClient?(target: LoadTarget, options: LoadClientOptions): LoadClient | null;
   /** Queries a node's role and term. Rejects if the node does not respond in time. */
   inspect(node: Node): Promise<NodeStatus>;
+  /** @internal Asks a node for the name and version of its program. */
+  readVersion?(node: Node): Promise<string>;
   /** @internal Makes a node the leader before a benchmark, in a system without `administer`. */
   moveLeader?(nodes: readonly Node[], to: NodeId): Promise<void>;
   /** Requests a membership change or a leader transfer. Never rejects: errors are results. */
@@ -183,6 +186,8 @@ export interface SystemTraits {
   readonly fullRestart?: boolean;
   /** Whether a node loses its data when it ends. */
   readonly isInMemory?: boolean;
+  /** @internal Returns where an acknowledged write is with these settings. Default: unknown, unless `isInMemory`. */
+  readonly getDurability?: (settings: Settings) => Durability | undefined;
   /** Exits that are part of the system's design and do not make a run invalid. */
   readonly expectedExits?: readonly ExpectedExit[];
   /** The faults under which a node may normally exit, but a node of this system must not. */

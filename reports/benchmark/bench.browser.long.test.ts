@@ -40,7 +40,9 @@ describe.skipIf(lacksBrowser)('bench-report.html in a browser (skipped without C
   it('has the answer and the chart of latency against throughput on the first screen', async () => {
     const { page } = await open(report, { width: 1280 });
     expect(await page.locator('h1').textContent()).toContain('slower than raft');
-    const box = await page.locator('[data-chart="throughput-median-1"] canvas').boundingBox();
+    const box = await page
+      .locator('[data-chart="median-latency-by-throughput"] canvas')
+      .boundingBox();
     expect(box!.y + box!.height).toBeLessThan(800);
   });
 
@@ -59,11 +61,11 @@ describe.skipIf(lacksBrowser)('bench-report.html in a browser (skipped without C
       page.evaluate(
         `Object.values(Chart.instances).find((each) => each.canvas.closest('[data-chart]').dataset.chart === '${name}').scales.x.max`,
       );
-    const curve = await axisOf('throughput-p99-1');
-    await page.locator('[data-chart="rate-over-time-1"]').focus();
+    const curve = await axisOf('p99-latency-by-throughput');
+    await page.locator('[data-chart="throughput-over-time"]').focus();
     await page.keyboard.press('+');
-    expect(await axisOf('rate-over-time-1')).toBeLessThan(10);
-    expect(await axisOf('p99-over-time-1')).toBe(await axisOf('rate-over-time-1'));
-    expect(await axisOf('throughput-p99-1')).toBe(curve);
+    expect(await axisOf('throughput-over-time')).toBeLessThan(10);
+    expect(await axisOf('p99-over-time')).toBe(await axisOf('throughput-over-time'));
+    expect(await axisOf('p99-latency-by-throughput')).toBe(curve);
   });
 });

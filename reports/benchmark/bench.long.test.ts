@@ -24,29 +24,33 @@ async function pageFor(of: Bench, comparison: Comparison | null): Promise<string
 }
 
 describe('benchmark charts', () => {
-  it('include load curves, percentiles, time series and costs per group, and scaling', () => {
+  it('include load curves, percentiles, time series and costs per group, and each swept parameter', () => {
     const names = charts(bench).map(({ name }) => name);
-    expect(names.slice(0, 12)).toEqual([
-      'throughput-median-1',
-      'scaling-1',
-      'scaling-2',
-      'load-1',
-      'server-cpu-1',
-      'messages-1',
-      'bytes-1',
-      'fsyncs-1',
-      'throughput-p99-1',
-      'latency-distribution-1',
-      'rate-over-time-1',
-      'p99-over-time-1',
+    expect(names.filter((name) => /_3-nodes(_no-fault)?$|by-nodes_no/u.test(name))).toEqual([
+      'median-latency-by-throughput_3-nodes_no-fault',
+      'throughput-by-nodes_no-fault',
+      'p99-latency-by-nodes_no-fault',
+      'throughput-by-fault_3-nodes',
+      'p99-latency-by-fault_3-nodes',
+      'throughput-by-load_3-nodes_no-fault',
+      'server-cpu-by-load_3-nodes_no-fault',
+      'messages-by-load_3-nodes_no-fault',
+      'bytes-by-load_3-nodes_no-fault',
+      'fsyncs-by-load_3-nodes_no-fault',
+      'p99-latency-by-throughput_3-nodes_no-fault',
+      'latency-by-percentile_3-nodes_no-fault',
+      'throughput-over-time_3-nodes_no-fault',
+      'p99-over-time_3-nodes_no-fault',
     ]);
-    expect(names.filter((name) => name.startsWith('throughput-p99'))).toHaveLength(4);
-    expect(names.filter((name) => name.startsWith('scaling'))).toHaveLength(2);
+    expect(names.filter((name) => name.startsWith('outage'))).toEqual([
+      'outage-by-load_3-nodes_kill',
+      'outage-by-load_5-nodes_kill',
+    ]);
     expect(new Set(names).size).toBe(names.length);
   });
 
   it('plot latency against throughput in order of load, with the range of the rounds', () => {
-    const curve = charts(bench).find(({ name }) => name === 'throughput-p99-1');
+    const curve = charts(bench).find(({ name }) => name.startsWith('p99-latency-by-throughput'));
     const raft = curve!.series.find(({ label }) => label === 'raft')!;
     expect(raft.pointLabels).toEqual(['1', '16', '64']);
     expect([...raft.x].sort((a, b) => a - b)).toEqual(raft.x);
@@ -70,13 +74,14 @@ describe('benchmark charts', () => {
   it('omit percentiles with too few operations', () => {
     const [few] = bench.rounds;
     const lonely = { ...bench, rounds: [{ ...few!, latencies: {} }] };
-    expect(charts(lonely).map(({ name }) => name)).not.toContain('latency-distribution-1');
-    const distribution = charts(bench).find(({ name }) => name === 'latency-distribution-1');
+    const name = 'latency-by-percentile_3-nodes_no-fault';
+    expect(charts(lonely).map((chart) => chart.name)).not.toContain(name);
+    const distribution = charts(bench).find((chart) => chart.name === name);
     for (const { x } of distribution!.series) expect(10 ** x.at(-1)!).toBeLessThanOrEqual(24_000);
   });
 
   it('shade a fault once if it was injected into all systems at the same time', () => {
-    const chart = charts(bench).find(({ name }) => name === 'rate-over-time-3')!;
+    const chart = charts(bench).find(({ name }) => name === 'throughput-over-time_3-nodes_kill')!;
     expect(chart.faults.map(({ kind }) => kind)).toEqual(['warm-up', 'kill']);
     expect(chart.faults[1]).toMatchObject({ beginS: 6, healS: 9 });
     expect(chart.description).toContain('raft: kill of the leader from 6.0 s to 9.0 s');
@@ -84,14 +89,14 @@ describe('benchmark charts', () => {
 
   it('are limited in number, and the page counts the omitted ones', () => {
     const large = sampleBench({
-      nodes: [3, 5, 7],
+      nodes: [3, 5, 7, 9],
       faults: [null, 'kill', 'pause'],
       clients: [1, 4],
       rounds: 1,
       subjects: ['raft'],
     });
     const { sections, omitted } = buildBenchCharts(large);
-    expect(sections.flatMap((each) => each.charts)).toHaveLength(44);
+    expect(sections.flatMap((each) => each.charts)).toHaveLength(120);
     expect(omitted).toBeGreaterThan(20);
   });
 });
@@ -150,7 +155,7 @@ describe('bench-report.html', () => {
     );
     const places = [
       reason,
-      'data-chart="throughput-median-1"',
+      'data-chart="median-latency-by-throughput"',
       'against raft',
       few.command,
       'Costs</h2>',
@@ -214,7 +219,7 @@ describe('bench-report.html', () => {
       { ...poisoned, rounds },
       { comparison: null, path: 'x' },
     );
-    const vector = files.find(({ path }) => path === 'charts/throughput-median-1.svg')!;
+    const vector = files.find(({ path }) => path === 'charts/median-latency-by-throughput.svg')!;
     const tags = new Set(
       Buffer.from(vector.content)
         .toString()

@@ -37,6 +37,8 @@ export interface MeasuredCell {
 export interface Group {
   /** Description of the shared parameters. */
   readonly name: string;
+  /** The end of its charts' file names: the parameters in which the groups differ, such as `_5-nodes_kill-leader`. */
+  readonly suffix: string;
   readonly cells: readonly MeasuredCell[];
 }
 
@@ -115,30 +117,91 @@ export function getRoundTripMs({ rounds }: MeasuredCell): number {
 export function chooseLeadGroup(measured: readonly MeasuredCell[]): Group {
   const [farthest] = measured.toSorted((one, other) => getRoundTripMs(other) - getRoundTripMs(one));
   const distant = measured.filter(({ cell }) => sameData(cell.geography, farthest?.cell.geography));
-  return groupCells(distant)[0] ?? { name: '', cells: [] };
+  return groupCells(distant)[0] ?? { name: '', suffix: '', cells: [] };
 }
 
 /** A parameter that may vary within a group, in addition to subject and load. */
-export type Dimension = 'nodes' | 'geography';
+export type Dimension = 'geography' | 'nodes' | 'valueBytes' | 'mix' | 'fault' | 'clients';
 
 /** Groups cells by all parameters except subject and load, in the benchmark's order. */
 export function groupCells(measured: readonly MeasuredCell[], varied?: Dimension): Group[] {
-  const groups = Map.groupBy(measured, ({ cell }) => describeParameters(cell, varied));
-  return [...groups].map(([name, cells]) => ({ name, cells }));
+  const openLoads = measured.map(({ cell }) => cell.load).filter(({ kind }) => kind === 'open');
+  const variesClients = new Set(openLoads.map(({ clients }) => clients)).size > 1;
+  const listOwn = (cell: BenchCell): Parameter[] =>
+    listParameters(cell, variesClients).filter(({ dimension }) => dimension !== varied);
+  const groups = Map.groupBy(measured, ({ cell }) =>
+    listOwn(cell)
+      .flatMap(({ text }) => text ?? [])
+      .join(', '),
+  );
+  const words = [...groups.values()].map(([first]) =>
+    first === undefined ? [] : listOwn(first.cell).map(({ word }) => toFileName(word)),
+  );
+  const suffixes = words.map((own) =>
+    own
+      .flatMap((word, at) => (words.every((other) => other[at] === word) ? [] : `_${word}`))
+      .join(''),
+  );
+  return [...groups].map(([name, cells], at) => {
+    const suffix = suffixes[at] ?? '';
+    return {
+      name,
+      suffix: suffixes.indexOf(suffix) === at ? suffix : `${suffix}_${at + 1}`,
+      cells,
+    };
+  });
 }
 
-function describeParameters(cell: BenchCell, varied?: Dimension): string {
-  const { world, nodes, load, mix, keys, valueBytes, fault } = cell;
+interface Parameter {
+  /** Null if no chart varies it. */
+  readonly dimension: Dimension | null;
+  /** In a subtitle. Null if it goes without saying. */
+  readonly text: string | null;
+  /** In a file name. */
+  readonly word: string;
+}
+
+function listParameters(cell: BenchCell, variesClients: boolean): Parameter[] {
+  const { world, nodes, load, mix, keys, valueBytes, fault, geography } = cell;
+  const named = (dimension: Dimension | null, text: string): Parameter => ({
+    dimension,
+    text,
+    word: text,
+  });
+  const distance = shorten(describeDistance(cell), 200);
+  const clients = plural(load.clients, 'client');
+  const hasOwnClients = variesClients && load.kind === 'open';
   return [
-    world,
-    ...(varied === 'nodes' ? [] : [plural(nodes, 'node')]),
-    ...(varied === 'geography' || !cell.geography ? [] : [shorten(describeDistance(cell), 200)]),
-    shorten(describeMix(mix), 24),
-    `values of ${count(valueBytes)} B`,
-    `${keys.distribution} over ${count(keys.count)} keys`,
-    load.kind === 'open' ? `open loop, ${load.arrivals} arrivals` : 'closed loop',
-    ...(fault === null ? [] : [`fault ${shorten(fault, 30)}`]),
-  ].join(', ');
+    named(null, world),
+    named('nodes', plural(nodes, 'node')),
+    { dimension: 'geography', text: geography ? distance : null, word: distance },
+    named('mix', shorten(describeMix(mix), 24)),
+    {
+      dimension: 'valueBytes',
+      text: `values of ${count(valueBytes)} B`,
+      word: `${valueBytes} bytes`,
+    },
+    named(null, `${keys.distribution} over ${count(keys.count)} keys`),
+    named(null, load.kind === 'open' ? `open loop, ${load.arrivals} arrivals` : 'closed loop'),
+    {
+      dimension: 'clients',
+      text: hasOwnClients ? clients : null,
+      word: hasOwnClients ? clients : '',
+    },
+    { dimension: 'fault', text: fault && `fault ${shorten(fault, 30)}`, word: fault ?? 'no fault' },
+  ];
+}
+
+/** All words of a name together must stay below the 255 bytes that file systems allow. */
+const maxWordLength = 30;
+
+function toFileName(text: string): string {
+  const words =
+    text
+      .toLowerCase()
+      .replaceAll('%', 'percent')
+      .match(/[a-z\d]+(?:\.\d+)?/gu) ?? [];
+  return words.join('-').slice(0, maxWordLength);
 }
 
 /** Formats a load for short labels: `64`, `5,000/s`. */

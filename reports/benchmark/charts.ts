@@ -19,14 +19,15 @@ import {
 import {
   buildLoadCharts,
   buildRegionCharts,
-  buildScalingCharts,
+  buildSweepCharts,
+  buildOutageChart,
   explainMarks,
 } from './dimension-charts.ts';
 import type { Statistic } from './summary.ts';
 import { buildTimeCharts } from './time-charts.ts';
 
-/** A benchmark with many parameters would otherwise produce an unreadable number of charts. */
-const maxCharts = 44;
+/** A benchmark with many parameters would otherwise spend minutes on its charts. */
+const maxCharts = 120;
 
 export interface BenchCharts {
   readonly sections: readonly ChartSection[];
@@ -46,26 +47,25 @@ export interface ChartSection {
  */
 export function buildBenchCharts(bench: Bench): BenchCharts {
   const measured = summarizeCells(bench);
-  const details = groupCells(measured).map((group, at) => ({
+  const details = groupCells(measured).map((group) => ({
     name: group.name,
     charts: [
-      buildCurveChart(group, at + 1, 'p50Ms'),
-      ...buildRegionCharts(group, at + 1),
-      ...buildLoadCharts(group, at + 1),
-      buildCurveChart(group, at + 1, 'p99Ms'),
-      distribution(group, at + 1),
-      ...buildTimeCharts(group, at + 1),
+      buildCurveChart(group, 'p50Ms'),
+      ...buildRegionCharts(group),
+      ...buildLoadCharts(group),
+      buildOutageChart(group),
+      buildCurveChart(group, 'p99Ms'),
+      distribution(group),
+      ...buildTimeCharts(group),
     ].flat(),
   }));
-  const scaling = (['geography', 'nodes'] as const).flatMap((by) =>
-    buildScalingCharts(measured, by),
-  );
+  const sweeps = buildSweepCharts(measured);
   const leadName = chooseLeadGroup(measured).name;
   const own = details.find(({ name }) => name === leadName)?.charts ?? [];
-  const lead = [own.shift(), scaling.shift() ?? own.shift()].filter((each) => each !== undefined);
+  const lead = [own.shift(), sweeps.shift() ?? own.shift()].filter((each) => each !== undefined);
   const sections = [
     { name: leadName, charts: lead },
-    { name: 'scaling', charts: scaling },
+    { name: 'by parameter', charts: sweeps },
     ...details,
   ];
   let room = maxCharts;
@@ -80,7 +80,7 @@ export function buildBenchCharts(bench: Bench): BenchCharts {
 }
 
 /** Builds a hockey-stick chart: as the load grows, throughput saturates and latency rises. */
-function buildCurveChart(group: Group, number: number, metric: LatencyMetric): ChartDefinition {
+function buildCurveChart(group: Group, metric: LatencyMetric): ChartDefinition {
   const quantile = metric === 'p99Ms' ? 'p99' : 'median';
   const series = groupBySubject(group.cells).map((cells) => buildCurve(cells, metric));
   const rates = series.flatMap(({ x }) => x);
@@ -89,7 +89,7 @@ function buildCurveChart(group: Group, number: number, metric: LatencyMetric): C
   const maxRate = Math.max(1, ...rates);
   const minRate = Math.min(maxRate, ...rates);
   return {
-    name: `throughput-${quantile}-${String(number)}`,
+    name: `${quantile}-latency-by-throughput${group.suffix}`,
     title: `${metric === 'p99Ms' ? 'p99' : 'Median'} latency against throughput`,
     subtitle: `${group.name}; ${shorten([...loads].join(', '), 80)}; ${explainMarks(series)}`,
     description: `${quantile} latency in ms against throughput. ${describeSeries(series, rate)}`,
@@ -135,7 +135,7 @@ function buildCurve(cells: readonly MeasuredCell[], metric: LatencyMetric): Seri
 }
 
 /** Builds the chart of latency by percentile, at the median load. */
-function distribution(group: Group, number: number): ChartDefinition | [] {
+function distribution(group: Group): ChartDefinition | [] {
   const cells = selectKeyCells(group).filter(({ latencies }) => latencies !== null);
   const [first] = cells;
   if (first === undefined) return [];
@@ -147,7 +147,7 @@ function distribution(group: Group, number: number): ChartDefinition | [] {
     return { ...identifySeries([measured]), drawn: 'line', x, y };
   });
   return buildPercentileChart(series, {
-    name: `latency-distribution-${String(number)}`,
+    name: `latency-by-percentile${group.suffix}`,
     title: `Latency by percentile at ${formatLoad(first.cell.load)}`,
     subtitle: `${group.name}; all rounds combined, measured from each due time`,
   });

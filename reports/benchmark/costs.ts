@@ -5,7 +5,6 @@ import { digits, joinWithAnd } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { Table } from '../table.ts';
 import type { Comparison } from '../../core/run/comparison.ts';
-import { listComparisonHeadlines } from '../comparison/headlines.ts';
 import {
   type MeasuredCell,
   chooseLeadGroup,
@@ -69,19 +68,34 @@ export function buildCostTable(rows: readonly MeasuredCell[]): Table<MeasuredCel
 /** Smaller ratios between costs are not worth a mention. */
 const minCostRatio = 1.15;
 
+/** Returns whether the intervals of the two systems against the baseline are apart, in that order. */
+function isKnownToBeSlower(
+  slow: MeasuredCell,
+  fast: MeasuredCell,
+  { things, rows, overall = [] }: Comparison,
+): boolean {
+  const findSpeed = ({ cell: { subject }, conditions }: MeasuredCell) => {
+    if (subject === things[0]?.label) return { low: 0, high: 0 };
+    const inCell = rows.filter(({ isPrimary, cellLabel }) => isPrimary && cellLabel === conditions);
+    const { change, better } = [...overall, ...inCell].find(({ thing }) => thing === subject) ?? {};
+    const [low, high] = [change?.low ?? -Infinity, change?.high ?? Infinity];
+    return better === 'higher' ? { low, high } : { low: -high, high: -low };
+  };
+  return findSpeed(slow).high < findSpeed(fast).low;
+}
+
 /** Names the costs in which the slowest system of the main cell exceeds the fastest, if there are any. */
 export function explainDifference(
   all: readonly MeasuredCell[],
   comparison: Comparison | null,
 ): string[] {
-  // Without a conclusive difference, no system is known to be the slowest.
-  if (comparison === null || listComparisonHeadlines(comparison)[0]?.outcome !== 'different')
-    return [];
+  if (comparison === null) return [];
   const [fastest, ...others] = selectKeyCells(chooseLeadGroup(all))
     .filter(({ limitedBy, p50Ms }) => limitedBy === null && p50Ms !== null)
     .sort((one, other) => (one.latencies?.meanMs ?? 0) - (other.latencies?.meanMs ?? 0));
   const slowest = others.at(-1);
   if (fastest === undefined || slowest === undefined) return [];
+  if (!isKnownToBeSlower(slowest, fastest, comparison)) return [];
   const excess = allCosts.flatMap((cost) => {
     const ratio = measureCost(cost, slowest) / measureCost(cost, fastest);
     const isHigher = ratio >= minCostRatio && Number.isFinite(ratio);

@@ -1,9 +1,9 @@
-// Charts of a metric against one dimension: the load, the cluster size, the distance or the region.
-import type { BenchCell } from '../../core/run/bench.ts';
+// Charts of a metric against one dimension: the load, another parameter that was swept, or the region.
 import { formatGeography } from '../../core/cluster/geography.ts';
 import { buildLatencyAxis, buildRateAxis, listValues, needsLogScale } from '../charts/axes.ts';
 import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';
 import { describeSeries } from '../charts/overlays.ts';
+import { count } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import {
   type Dimension,
@@ -17,13 +17,14 @@ import {
   loadSize,
   selectKeyCells,
 } from './cells.ts';
+import { describeMix } from './cell-labels.ts';
 import { listRegions, summarizeRegion } from './network.ts';
 import { type Summary, summarizeRounds, type Statistic } from './summary.ts';
 
 const throughput = { yLabel: 'successful operations per second', yUnit: 'ops/s' };
 
 const loadMetrics = [
-  { name: 'load', title: 'Throughput by load', ...throughput },
+  { name: 'throughput', title: 'Throughput by load', ...throughput },
   { name: 'server-cpu', title: 'Server CPU time per operation', yLabel: 'µs', yUnit: 'µs' },
   { name: 'messages', title: 'Messages per operation', yLabel: 'messages', yUnit: '' },
   { name: 'bytes', title: 'Bytes between nodes per operation', yLabel: 'bytes', yUnit: 'B' },
@@ -31,14 +32,14 @@ const loadMetrics = [
 ] as const;
 
 function summarizeMetric(measured: MeasuredCell, name: (typeof loadMetrics)[number]['name']) {
-  if (name === 'load') return measured.throughput;
+  if (name === 'throughput') return measured.throughput;
   return summarizeRounds(measured.rounds, (round) =>
     name === 'server-cpu' ? round.serverCpuPerOperationUs : round.costs?.[name],
   );
 }
 
 /** Builds the charts of throughput and of each cost per operation against the load. */
-export function buildLoadCharts({ name, cells }: Group, number: number): ChartDefinition[] {
+export function buildLoadCharts({ name, suffix, cells }: Group): ChartDefinition[] {
   const sorted = cells.toSorted((a, b) => loadSize(a.cell.load) - loadSize(b.cell.load));
   const xLabel = cells[0]?.cell.load.kind === 'open' ? 'offered rate' : 'clients';
   const subtitle = `${name}; total over all nodes`;
@@ -47,44 +48,128 @@ export function buildLoadCharts({ name, cells }: Group, number: number): ChartDe
       const y = summarizeMetric(measured, metric.name);
       return { measured, x: formatLoadShort(measured.cell.load), y };
     });
-    return buildChart(points, { ...metric, name: `${metric.name}-${number}`, subtitle, xLabel });
+    const file = `${metric.name}-by-load${suffix}`;
+    return buildChart(points, { ...metric, name: file, subtitle, xLabel });
   });
 }
 
-/** Builds charts of each system's best throughput against the cluster size or the distance. */
-export function buildScalingCharts(
-  all: readonly MeasuredCell[],
-  varied: Dimension,
-): ChartDefinition[] {
-  const isSize = varied === 'nodes';
-  const xLabel = isSize ? 'number of nodes' : 'round trip between nodes';
-  const label = ({ nodes, geography = { rttMs: 0 } }: BenchCell): string =>
-    isSize ? String(nodes) : formatGeography(geography);
-  const size = (each: MeasuredCell): number => (isSize ? each.cell.nodes : getRoundTripMs(each));
-  return groupCells(all, varied).flatMap(({ name, cells }, at) => {
-    const points = cells
-      .toSorted((one, other) => size(one) - size(other))
-      .map((measured) => ({ measured, x: label(measured.cell), y: measured.throughput }));
-    if (points.every(({ x }) => x === points[0]?.x)) return [];
-    return buildChart(points, {
-      ...throughput,
-      name: `${isSize ? 'scaling' : 'round-trip'}-${at + 1}`,
-      title: `Throughput by ${xLabel}`,
-      subtitle: `${name}; at the best load for each`,
-      xLabel,
-    });
+/** Builds the chart of the longest outage after a fault against the load, if the group has a fault. */
+export function buildOutageChart({ name, suffix, cells }: Group): ChartDefinition | [] {
+  const points = cells
+    .toSorted((one, other) => loadSize(one.cell.load) - loadSize(other.cell.load))
+    .map((measured) => ({
+      measured,
+      x: formatLoadShort(measured.cell.load),
+      y: summarizeRounds(measured.rounds, ({ faults }) => faults[0]?.withoutServiceMs),
+    }));
+  return buildChart(points, {
+    name: `outage-by-load${suffix}`,
+    title: 'Longest time without service after the fault',
+    subtitle: name,
+    xLabel: cells[0]?.cell.load.kind === 'open' ? 'offered rate' : 'clients',
+    yLabel: 'time without service (ms)',
+    yUnit: 'ms',
+    isUnordered: true,
   });
+}
+
+/** A parameter as the x axis of a chart. */
+interface Sweep {
+  readonly dimension: Dimension;
+  /** In file names. */
+  readonly name: string;
+  readonly xLabel: string;
+  readonly label: (measured: MeasuredCell) => string;
+  /** Absent if its values have no order. */
+  readonly size?: (measured: MeasuredCell) => number;
+}
+
+/** The first one that was swept has a chart at the top of the report. */
+const sweeps: readonly Sweep[] = [
+  {
+    dimension: 'geography',
+    name: 'round-trip',
+    xLabel: 'round trip between nodes',
+    label: ({ cell: { geography = { rttMs: 0 } } }) => formatGeography(geography),
+    size: getRoundTripMs,
+  },
+  {
+    dimension: 'nodes',
+    name: 'nodes',
+    xLabel: 'number of nodes',
+    label: ({ cell }) => String(cell.nodes),
+    size: ({ cell }) => cell.nodes,
+  },
+  {
+    dimension: 'valueBytes',
+    name: 'value-size',
+    xLabel: 'value size',
+    label: ({ cell }) => `${count(cell.valueBytes)} B`,
+    size: ({ cell }) => cell.valueBytes,
+  },
+  {
+    dimension: 'mix',
+    name: 'mix',
+    xLabel: 'mix of operations',
+    label: ({ cell }) => describeMix(cell.mix),
+  },
+  { dimension: 'fault', name: 'fault', xLabel: 'fault', label: ({ cell }) => cell.fault ?? 'none' },
+  {
+    dimension: 'clients',
+    name: 'clients',
+    xLabel: 'number of clients',
+    label: ({ cell }) => count(cell.load.clients),
+    size: ({ cell }) => cell.load.clients,
+  },
+];
+
+/** Builds the charts of each system's best throughput, and of its p99 latency, against each swept parameter. */
+export function buildSweepCharts(all: readonly MeasuredCell[]): ChartDefinition[] {
+  // In a closed loop, the number of clients is the load.
+  const isOpen = all.every(({ cell }) => cell.load.kind === 'open');
+  return sweeps
+    .filter(({ dimension }) => isOpen || dimension !== 'clients')
+    .flatMap((sweep) =>
+      groupCells(all, sweep.dimension).flatMap((group) => buildChartsOfSweep(sweep, group)),
+    );
+}
+
+function buildChartsOfSweep({ name, xLabel, label, size }: Sweep, group: Group): ChartDefinition[] {
+  if (new Set(group.cells.map(label)).size < 2) return [];
+  const listPoints = (cells: readonly MeasuredCell[], metric: 'throughput' | 'p99Ms'): Point[] =>
+    cells
+      .toSorted((one, other) => (size ? size(one) - size(other) : 0))
+      .map((measured) => ({ measured, x: label(measured), y: measured[metric] }));
+  const keyCells = selectKeyCells(group);
+  const axis = { xLabel, isUnordered: size === undefined };
+  return [
+    buildChart(listPoints(group.cells, 'throughput'), {
+      ...throughput,
+      ...axis,
+      name: `throughput-by-${name}${group.suffix}`,
+      title: `Throughput by ${xLabel}`,
+      subtitle: `${group.name}; at the best load for each`,
+    }),
+    buildChart(listPoints(keyCells, 'p99Ms'), {
+      ...axis,
+      name: `p99-latency-by-${name}${group.suffix}`,
+      title: `p99 latency by ${xLabel}`,
+      subtitle: `${group.name}; at ${keyCells[0] ? formatLoad(keyCells[0].cell.load) : ''}`,
+      yLabel: 'p99 latency (ms)',
+      yUnit: 'ms',
+    }),
+  ].flat();
 }
 
 /** Builds charts of the median latencies in each client region. */
-export function buildRegionCharts(group: Group, number: number): ChartDefinition[] {
+export function buildRegionCharts(group: Group): ChartDefinition[] {
   const cells = selectKeyCells(group);
   return ['write', 'read'].flatMap((kind) => {
     const points = cells.flatMap((measured) =>
       listRegions(measured).map((x) => ({ measured, x, y: summarizeRegion(measured, x, kind) })),
     );
     return buildChart(points, {
-      name: `regions-${kind}-${number}`,
+      name: `${kind}-latency-by-region${group.suffix}`,
       title: `Median ${kind} latency by client region`,
       subtitle: `${group.name}; ${cells[0] ? formatLoad(cells[0].cell.load) : ''}`,
       xLabel: 'client region',

@@ -1,9 +1,10 @@
 import type { Bench, BenchRound, Pinning } from '../../core/run/bench.ts';
-import { plural } from '../format.ts';
+import { duration, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { describeCellById } from './cell-labels.ts';
 import { type MeasuredCell, summarizeCells } from './cells.ts';
 import { formatFindingLines } from '../findings.ts';
+import { findStallMs } from './stalls.ts';
 import { isObject } from '../../core/json.ts';
 
 /** The printed length of a round's error; `bench.json` has the full text. */
@@ -21,6 +22,7 @@ export function listNotes(bench: Bench): string[][] {
     describeWeakConsistency,
     describeIntegerValues,
     describeShortWarmUp,
+    describeStalls,
   ];
   return [general.flatMap((note) => note(bench) ?? []), bottleneckLines(summarizeCells(bench))];
 }
@@ -93,6 +95,21 @@ function describeIntegerValues({ cells, rounds }: Bench): string | null {
   const subjects = new Set(cells.filter(({ id }) => ids.has(id)).map(({ subject }) => subject));
   if (subjects.size === 0) return null;
   return `${[...subjects].join(', ')}: measured with small integers instead of --value-size, because a string that was written was not read back`;
+}
+
+const maxNamedStalls = 3;
+
+/** Returns a warning if rounds stalled without a fault, otherwise `null`. */
+function describeStalls(bench: Bench): string | null {
+  const stalls = bench.rounds.flatMap((round) => {
+    const stallMs = findStallMs(round);
+    if (stallMs === null) return [];
+    return `${describeCellById(bench, round.cell)}, round ${round.round} (${duration(stallMs)})`;
+  });
+  if (stalls.length === 0) return null;
+  const named = stalls.slice(0, maxNamedStalls).join('; ');
+  const rest = stalls.length > maxNamedStalls ? `; and ${stalls.length - maxNamedStalls} more` : '';
+  return `${plural(stalls.length, 'round')} stalled without a fault, and the figures include that: ${named}${rest}`;
 }
 
 /** Returns a warning if a system's throughput still rose in three quarters of its rounds. */

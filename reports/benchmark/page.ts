@@ -33,7 +33,10 @@ import {
   renderFaultCostSection,
   renderGeneratorSection,
   renderObjectiveSection,
+  renderRoundSection,
+  renderSubjectSection,
 } from './sections.ts';
+import { listMeasuredSubjects, listUnequalTerms } from './subjects.ts';
 import { describePinning, listNotes, listProblems } from './notes.ts';
 
 /** The inputs of a benchmark page. */
@@ -56,11 +59,13 @@ export function renderBenchPage({ bench, drawn, comparison, path }: BenchPage): 
   const sections: PageSection[] = [
     ['verdict', 'Result', resultSection(bench, lead, comparison)],
     ['objectives', 'Objectives', renderObjectiveSection(bench)],
+    ['systems', 'Systems', renderSubjectSection(bench)],
     ['costs', 'Costs', renderCostSection(measured, comparison)],
     ['regions', 'Regions', renderNetworkSection(measured)],
     ['charts-section', 'Charts', chartSection({ ...drawn, sections: details })],
     ['figures', 'Changes', comparison && renderChangeSection(comparison)],
     ['cells', 'Metrics', cellSection(measured)],
+    ['rounds', 'Rounds', renderRoundSection(measured)],
     ['fault-costs', 'Faults', renderFaultCostSection(measured)],
     ['generator', 'Generator', renderGeneratorSection(measured)],
     ['facts', 'Facts', factSection(bench)],
@@ -96,13 +101,14 @@ function resultSection(
     ...(failure === undefined ? others : headlines).map(({ sentence }) => sentence),
     ...listNotes(bench).flat(),
   ];
+  const unequal = listUnequalTerms(listMeasuredSubjects(bench)).map((term) => `Unequal ${term}.`);
   const passed = markup`<p>${renderMark(markVerdict('valid'))}: every round passed the check.</p>`;
   return markup`<section id="verdict" class="verdict ${tone}">
 <p class="about small">${renderValue(bench.name, 200)}: ${shorten(describeSharedParameters(bench.cells), 200)};
 ${plural(bench.cells.length, 'cell')}, ${plural(bench.rounds.length, 'round')},
 started ${formatStartTime(bench.startedAt)} UTC</p>
 <h1><span class="word value">${shorten(failure ?? first?.sentence ?? 'Nothing was measured', 600)}</span></h1>
-${problems.map((each) => markup`<p class="reason">${renderValue(each, 800)}</p>`)}
+${[...problems, ...unequal].map((each) => markup`<p class="reason">${renderValue(each, 800)}</p>`)}
 ${lead && renderChartGrid({ ...lead, name: '' }, true)}
 ${comparison !== null && renderRanking(comparison)}
 ${renderList(notes.slice(0, 100))}

@@ -1,14 +1,18 @@
-import type { Bench, GeneratorHealth, ObjectiveFound } from '../../core/run/bench.ts';
-import { count, digits, duration, rate } from '../format.ts';
+import type { Bench, BenchRound, GeneratorHealth, ObjectiveFound } from '../../core/run/bench.ts';
+import { count, digits, duration, formatLatency, rate } from '../format.ts';
 import type { Markup } from '../markup/markup.ts';
 import { clip } from '../../core/visible-text.ts';
 import { renderSection, renderNote } from '../page/elements.ts';
 import { type Column, type Cell, renderHtmlTable } from '../table.ts';
 import type { Comparison } from '../../core/run/comparison.ts';
 import { describeSearch } from './cell-labels.ts';
-import type { MeasuredCell } from './cells.ts';
+import { type MeasuredCell, findLimit } from './cells.ts';
 import { buildCostTable, costCaption, explainDifference } from './costs.ts';
 import { buildNetworkTable, networkCaption } from './network.ts';
+import { measureRound } from './round-metrics.ts';
+import { findStallMs } from './stalls.ts';
+import { buildSubjectTable, listMeasuredSubjects } from './subjects.ts';
+import { markVerdict } from '../verdict-marks.ts';
 
 type Tried = ObjectiveFound['tried'][number];
 
@@ -21,6 +25,55 @@ export function renderCostSection(
     renderNote(...explainDifference(measured, comparison), `${costCaption}.`),
     renderHtmlTable(buildCostTable(measured.slice(0, 1000)), { layout: ['tall'] }),
   ]);
+}
+
+/** Renders the version of each system and the terms of its measurement. Returns `null` if they were not recorded. */
+export function renderSubjectSection(bench: Bench): Markup | null {
+  const table = buildSubjectTable(listMeasuredSubjects(bench));
+  if (table.rows.length === 0) return null;
+  return renderSection('systems', 'Systems', [
+    renderNote(
+      'Durability says where a write is when it is acknowledged.',
+      "The client's CPU time is that of the load generator, in the cell in which it was lowest.",
+    ),
+    renderHtmlTable(table, { layout: ['stacked'] }),
+  ]);
+}
+
+const maxListedRounds = 1000;
+
+/** Renders every round, under a heading for its cell. */
+export function renderRoundSection(measured: readonly MeasuredCell[]): Markup {
+  const all = measured.flatMap(({ label, rounds }) => rounds.map((round) => ({ label, round })));
+  const rows = all.slice(0, maxListedRounds).map((row) => ({ ...row, ...measureRound(row.round) }));
+  type Row = (typeof rows)[number];
+  const latencyColumn = (name: string): Column<Row> => ({
+    title: name,
+    kind: 'number',
+    cell: ({ metrics, lowerBounds }) =>
+      formatLatency(metrics[name] ?? Number.NaN, lowerBounds.includes(name)),
+  });
+  const columns: Column<Row>[] = [
+    { title: 'round', kind: 'header', cell: ({ round }) => count(round.round) },
+    { title: 'ops/s', kind: 'number', cell: ({ metrics }) => digits(metrics.throughput ?? 0) },
+    ...['p50', 'p99', 'max'].map(latencyColumn),
+    { title: 'errors', kind: 'number', cell: ({ metrics }) => `${digits(metrics.errors ?? 0)} %` },
+    { title: 'verdict', kind: 'label', cell: ({ round }) => markVerdict(round.verdict.valid) },
+    { title: 'remark', kind: 'text', shown: 'if used', cell: ({ round }) => remarkOnRound(round) },
+  ];
+  const group: Column<Row> = { title: 'measured', cell: ({ label }) => label };
+  const first =
+    all.length > rows.length ? `These are the first ${count(rows.length)} rounds. ` : '';
+  return renderSection('rounds', 'Rounds', [
+    renderNote(`${first}rounds.csv has every round with all its parameters and figures.`),
+    renderHtmlTable({ columns, rows, group }, { layout: ['tall'] }),
+  ]);
+}
+
+function remarkOnRound(round: BenchRound): Cell {
+  const stallMs = findStallMs(round);
+  if (stallMs !== null) return { text: `stalled for ${duration(stallMs)}`, tone: 'unsure' };
+  return { text: findLimit([round]) === null ? '' : '△ limited by dtest' };
 }
 
 /** Renders the results of each client region. Returns `null` if no delay was added. */

@@ -16,7 +16,7 @@ import {
  * Builds charts of throughput and p99 latency over one round of each benchmarked system, with
  * faults and the warm-up shaded.
  */
-export function buildTimeCharts(group: Group, number: number): ChartDefinition[] {
+export function buildTimeCharts(group: Group): ChartDefinition[] {
   const plotted = selectKeyCells(group).flatMap((measured) => {
     const round = medianRound(measured);
     return round === null ? [] : [{ measured, round }];
@@ -30,8 +30,8 @@ export function buildTimeCharts(group: Group, number: number): ChartDefinition[]
     valueMs > 0 ? roundValue(valueMs) : null,
   );
   return buildChartsOverTime({
-    rates: { name: `rate-over-time-${number}`, series: rates },
-    p99s: { name: `p99-over-time-${number}`, series: p99s },
+    rates: { name: `throughput-over-time${group.suffix}`, series: rates },
+    p99s: { name: `p99-over-time${group.suffix}`, series: p99s },
     subtitle: `${group.name}; at ${at}, median round by throughput; windows of ${width}`,
     details: `in windows of ${width}. ${describeRoundFaults(plotted)}`,
     xLabel: 'time in the round (s)',

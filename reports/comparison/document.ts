@@ -2,8 +2,8 @@ import { formatStartTime } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { ComparedMetric, Comparison, GateOutcome } from '../../core/run/comparison.ts';
-import { chooseTone, listOtherHeadlines } from './headlines.ts';
-import { describeConfidence, markGate } from './format.ts';
+import { chooseTone, listOtherHeadlines, listUnequal } from './headlines.ts';
+import { describeConfidence, markGate, nameGate } from './format.ts';
 import { buildChangeTable, buildGateTable, buildRankingTable } from './tables.ts';
 import { verdictStyles } from '../verdict-marks.ts';
 import { type Block, type Document, abridge, detail, keep } from '../document/blocks.ts';
@@ -35,7 +35,7 @@ export function createComparisonDocument(comparison: Comparison, style: Comparis
   const blocks = [
     show(
       { ...list(style.omitsReason === true ? [] : [reason]), only: 'terminal' },
-      list(listOtherHeadlines(comparison)),
+      list([...listOtherHeadlines(comparison), ...listUnequal(comparison)]),
       gap,
       table(buildRankingTable(comparison)),
       gap,
@@ -81,7 +81,7 @@ function listChangeTables(comparison: Comparison): Element[] {
 
 function formatGate(gate: GateOutcome, reasons: Lines): Lines {
   return [
-    `gate  ${oneLine(gate.text, 100)}  ${markGate(gate).text}`,
+    `gate  ${oneLine(nameGate(gate), 200)}  ${markGate(gate).text}`,
     ...reasons.map((each) => `        ${oneLine(each, 300)}`),
   ];
 }

@@ -145,6 +145,13 @@ export function markMetric(row: ComparedMetric): Mark {
   return { text: verdict === 'untold' ? '? too little data' : '? inconclusive', tone: 'unsure' };
 }
 
+/** Names a gate, and the metric that stood in for its own. */
+export function nameGate({ text, usesServerCpu }: GateOutcome): string {
+  return usesServerCpu
+    ? `${text} (by server CPU time where the load generator was the limit)`
+    : text;
+}
+
 /** Labels the outcome of a gate. */
 export function markGate({ outcome, isInconclusive }: GateOutcome): Mark {
   if (outcome === 'missed') return { text: '✗ missed', tone: 'bad' };

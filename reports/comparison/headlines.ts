@@ -130,6 +130,11 @@ export function chooseTone({ exitCode, gates, rows, overall = [] }: Comparison):
   return isSettled ? 'valid' : 'unknown';
 }
 
+/** Says in what the systems were not on equal terms, one sentence for each term. */
+export function listUnequal({ unequal = [] }: Comparison): string[] {
+  return unequal.map((term) => `unequal ${term}`);
+}
+
 /** Lists the headlines that the comparison's one-sentence summary does not already state. */
 export function listOtherHeadlines(comparison: Comparison): string[] {
   return listComparisonHeadlines(comparison)

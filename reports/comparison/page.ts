@@ -9,7 +9,7 @@ import { renderPage } from '../page/frame.ts';
 import { type Column, renderHtmlTable } from '../table.ts';
 import type { Comparison, ComparedMetric } from '../../core/run/comparison.ts';
 import { comparisonStyle } from './style.ts';
-import { chooseTone, listOtherHeadlines } from './headlines.ts';
+import { chooseTone, listOtherHeadlines, listUnequal } from './headlines.ts';
 import { describeConfidence, listNumberColumns } from './format.ts';
 import {
   metricColumn,
@@ -50,7 +50,7 @@ function listSections(comparison: Comparison, charts: Markup | null): PageSectio
 function verdictSection(comparison: Comparison): Markup {
   const { things, reason } = comparison;
   const [baseline, ...candidates] = things.map(({ label }) => renderValue(label, 200));
-  const headlines = listOtherHeadlines(comparison).slice(0, 20);
+  const headlines = [...listOtherHeadlines(comparison).slice(0, 20), ...listUnequal(comparison)];
   return markup`<section id="verdict" class="verdict ${chooseTone(comparison)}">
 <p class="about small">Compared with ${baseline}: ${candidates.map((each, at) => [at > 0 && ', ', each])}</p>
 <h1><span class="word value">${shorten(reason, 300)}</span></h1>

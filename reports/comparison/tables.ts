@@ -2,7 +2,14 @@ import type { Markup } from '../markup/markup.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { type Table, type Column, renderHtmlTable } from '../table.ts';
 import type { ComparedMetric, Comparison, GateOutcome } from '../../core/run/comparison.ts';
-import { describeRowCell, formatRatio, listNumberColumns, markGate, markMetric } from './format.ts';
+import {
+  describeRowCell,
+  formatRatio,
+  listNumberColumns,
+  markGate,
+  markMetric,
+  nameGate,
+} from './format.ts';
 
 export const metricColumn: Column<ComparedMetric> = {
   title: 'metric',
@@ -62,7 +69,7 @@ export function buildGateTable({ gates }: Comparison, maxReasons: number): Table
   return {
     rows: gates,
     columns: [
-      { title: 'gate', kind: 'header', cell: ({ text }) => text },
+      { title: 'gate', kind: 'header', cell: nameGate },
       { title: 'outcome', kind: 'label', cell: markGate },
       {
         title: 'reason',

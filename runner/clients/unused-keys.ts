@@ -168,7 +168,7 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
   for (const firstKey of candidates.filter((key) => isThorough || key > 0)) {
     const keys = isThorough ? listSampledKeys(firstKey, options) : firstKeys;
     const stored = keys.map((key) => firstKey + key);
-    if (await areAllFree(stored, readers, isFree))
+    if (await areAllFree(stored, readers, isFree, options))
       return { firstKey, readsAbsentKeys, isUnused: (await learning) ?? isNull };
   }
   throw new Error(
@@ -215,7 +215,7 @@ async function findReadableKey(
 function outlastOutages(reader: Reader, controlKey: number, options: KeyOptions): Reader {
   const { clock, system, maxOutageMs = defaultMaxOutageMs } = options;
   return {
-    reads: reader.reads,
+    ...reader,
     async valueAt(key) {
       const startNs = clock.nowNs();
       const value = await reader.valueAt(key);
@@ -254,6 +254,7 @@ async function areAllFree(
   keys: readonly number[],
   readers: readonly Reader[],
   isFree: (value: Json | undefined, through: Reader) => Promise<boolean>,
+  { isSimulated = false }: KeyOptions,
 ): Promise<boolean> {
   const unread = keys.values();
   let areFree = true;
@@ -261,6 +262,8 @@ async function areAllFree(
     for (let next = unread.next(); next.done !== true && areFree; next = unread.next()) {
       if (!(await isFree(await reader.valueAt(next.value), reader))) areFree = false;
     }
+    // A server with a worker for each connection would never get to the other readers.
+    if (!isSimulated) await reader.disconnect();
   };
   await Promise.all(readers.map(readKeys));
   return areFree;
@@ -271,6 +274,8 @@ interface Reader {
   readonly reads: readonly SearchRead[];
   /** Resolves with undefined if no node returns the key. */
   valueAt(key: number): Promise<Json | undefined>;
+  /** Closes its connections. A further read opens others. */
+  disconnect(): Promise<void>;
 }
 
 /**
@@ -297,8 +302,14 @@ function createReader(options: KeyOptions): Reader & AsyncDisposable {
     reads.push({ node: node.id, op, outcome });
     return outcome.phase === 'ok' ? outcome.value : undefined;
   };
+  const disconnect = async (): Promise<void> => {
+    const closing = [...clients.values()].map((client) => client[Symbol.asyncDispose]());
+    clients.clear();
+    await Promise.allSettled(closing);
+  };
   return {
     reads,
+    disconnect,
     async valueAt(key) {
       for (const node of nodes) {
         const value = await read(node, key);
@@ -308,9 +319,6 @@ function createReader(options: KeyOptions): Reader & AsyncDisposable {
       }
       return undefined;
     },
-    async [Symbol.asyncDispose]() {
-      const closing = [...clients.values()].map((client) => client[Symbol.asyncDispose]());
-      await Promise.allSettled(closing);
-    },
+    [Symbol.asyncDispose]: disconnect,
   };
 }

@@ -1,5 +1,6 @@
 import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { AdmitAct } from '../../core/faults/fault-act.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { PlannedFault } from '../../core/run/run.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
@@ -27,6 +28,8 @@ export interface FaultLoopOptions extends FailoverContext {
   readonly isAtStandstill?: () => boolean;
   /** Aims random faults at updates. Default: only the plan decides their targets. */
   readonly updates?: UpdatesInFlight;
+  /** Finds the node that alone accepts writes. Default: by the writes in `recorder`. */
+  readonly findWriter?: (() => Promise<NodeId | undefined>) | undefined;
   /** Reads the logs around each fault that may excuse a line in them. */
   readonly logSampler?: LogSampler | undefined;
   readonly run?: RunControl | undefined;

@@ -1,10 +1,14 @@
 import type { NodeId } from '../../core/cluster/node-id.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import type { PlannedFault } from '../../core/run/run.ts';
 import { settleAll } from '../../core/concurrent/settle-all.ts';
-import { chooseFault } from './fault-choice.ts';
+import { listFailoverRoles } from '../../core/system/roles.ts';
+import { listLeaders } from '../observer.ts';
+import { chooseFault, listAffectedNodes } from './fault-choice.ts';
 import { forceFailover, pauseAfterFailoverMs } from './forced-failover.ts';
 import type { ActiveFault, Injector } from './injector.ts';
 import { type FaultLoopOptions, type NumberedFault, getNemesis } from './loop-options.ts';
+import { findSoleWriter, noSoleWriter } from './sole-writer.ts';
 import {
   isDue,
   isOver,
@@ -17,7 +21,7 @@ import {
   waitUntilSettled,
 } from './triggers.ts';
 
-type Attempt = ActiveFault | 'no target' | 'must wait' | 'failed';
+type Attempt = ActiveFault | 'no target' | 'no leader' | 'must wait' | 'failed';
 
 /**
  * Runs the faults whose targets or times are left open. Each waits for its triggers, and then until
@@ -105,6 +109,7 @@ export class OpenFaults {
       if (!isOver(signal)) continue;
       const why = 'until the end of the run, it could hit no node without breaking the quorum';
       if (attempt === 'no target') this.#injector.recordMiss(numbered, why);
+      if (attempt === 'no leader') this.#injector.recordMiss(numbered, noSoleWriter);
       return null;
     }
   }
@@ -121,7 +126,15 @@ export class OpenFaults {
     );
     // Every second fault has no preference, so that followers and standbys are hit too.
     const preferred = begun % 2 === 0 || isOfReplica === true ? updates?.listWriters() : undefined;
-    const fault = chooseFault(planned, nemesis, injector.listActive(), { ...options, preferred });
+    const leaders = planned.needsLeader === true ? await this.#findLeaders(planned) : undefined;
+    const isUnaimed = typeof leaders === 'string';
+    if (isUnaimed && !worldTraits[options.cluster.world].hasVirtualTime) return leaders;
+    const observer = {
+      ...options.observer,
+      ...(leaders && !isUnaimed && { leaders: () => leaders }),
+    };
+    const context = { ...options, observer, preferred };
+    const fault = chooseFault(planned, nemesis, injector.listActive(), context);
     if (fault === null) return 'no target';
     if (fault === 'must wait') return fault;
     const isTooEarly = [isTooEarlyForOutage, isTooSoonAfterDiskFault].some((applies) =>
@@ -136,7 +149,30 @@ export class OpenFaults {
       if (isOver(options.signal)) return 'must wait';
     }
     this.#begun.set(planned.kind, begun + 1);
-    return (await injector.inject(fault, id, earlyCounts)) ?? 'failed';
+    const recorded = isUnaimed ? { ...fault, data: { ...fault.data, isUnaimed } } : fault;
+    return (await injector.inject(recorded, id, earlyCounts)) ?? 'failed';
+  }
+
+  /** Finds the leaders at which a fault can be aimed now: the reported ones, or else the node that alone accepts writes. */
+  async #findLeaders(
+    planned: PlannedFault,
+  ): Promise<readonly NodeId[] | 'no leader' | 'must wait'> {
+    const { cluster, observer, traits, findWriter } = this.#options;
+    let leaders = observer.leaders();
+    if (!observer.statusSamples.some((sample) => listLeaders(sample).length > 0)) {
+      const quorums = listFailoverRoles({ nodes: cluster.nodes.length, roles: traits?.roles });
+      const nodes = quorums.flatMap((role) => role.nodes);
+      const writer = findWriter ? await findWriter() : findSoleWriter(nodes, this.#options);
+      if (writer === undefined) return 'no leader';
+      leaders = [writer];
+    }
+    const role = traits?.roles?.find(({ name }) => name === planned.role);
+    // A scheduled fault takes the leader even if that is cut off, and a follower is never the leader.
+    const isUnrestricted = planned.isScheduled === true || planned.variant === 'follower';
+    const faulted = listAffectedNodes(isUnrestricted ? [] : this.#injector.listActive());
+    const isFree = (node: NodeId): boolean =>
+      !faulted.has(node) && role?.nodes.includes(node) !== false;
+    return leaders.some(isFree) ? leaders : 'must wait';
   }
 
   async #forceFailover(numbered: NumberedFault, turn?: Promise<void>): Promise<boolean> {
@@ -160,7 +196,7 @@ export class OpenFaults {
   #aimAtWriter(planned: PlannedFault): PlannedFault {
     const { observer, traits } = this.#options;
     const isUnaimed = planned.variant === 'leader' && observer.leaders().length === 0;
-    if (!isUnaimed || this.#writer === undefined) return planned;
+    if (!isUnaimed || planned.needsLeader === true || this.#writer === undefined) return planned;
     const role = traits?.roles?.find(({ name }) => name === planned.role);
     if (role?.nodes.includes(this.#writer) === false) return planned;
     return { ...planned, variant: 'one', nodes: [this.#writer] };

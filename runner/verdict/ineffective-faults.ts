@@ -12,6 +12,7 @@ import type { FaultAssessment } from './fault-effects.ts';
 import type { Execution } from '../execution.ts';
 import { isOptionalKind } from '../faults/fault-plan.ts';
 import { idleLinks } from '../faults/link-use.ts';
+import { noSoleWriter } from '../faults/sole-writer.ts';
 
 export interface FaultFacts {
   readonly plan: Plan;
@@ -53,10 +54,11 @@ function listDetailedEvidence({ fault }: FaultEffect, facts: FaultFacts): Record
       const isOwn = (each: FaultWindow): boolean =>
         each.fault === fault &&
         (isVariant ? each.variant === detail : listAims(each, plan).includes(detail));
-      if (assessment.effective.some(isOwn))
+      if (assessment.effective.some((each) => isOwn(each) && each.isUnaimed !== true))
         return { kind: 'fault', name, isRequired: false, exercised: 1 };
       // The default faults are aimed at roles too, and `listUntried` reports a role that they all missed.
       if (!isVariant && !asked.some((each) => each.name === name)) return [];
+      if (assessment.effective.some(isOwn)) return createUntried(name, noSoleWriter, 'fault');
       const wasInjected = windows.some((each) => isOwn(each) && each.activeNs !== undefined);
       return createUntried(
         name,

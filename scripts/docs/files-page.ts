@@ -37,6 +37,9 @@ export const directories: Readonly<Record<ResultKind, Directory>> = {
     files: {
       'bench.json': 'The cells with all their rounds ([schema](../schema/bench.json)).',
       'bench-report.html': 'The report.',
+      'rounds.csv':
+        'One row for each round, with [its parameters and figures](../benchmarks.md#data-and-charts).',
+      'charts/': 'The charts of the report, as PNG and SVG.',
       'rounds/': 'A directory with the history of each round, which `dtest check` opens.',
     },
   },

@@ -154,6 +154,7 @@ export const beyondGate: readonly string[] = [
     'commands/bench/load/generator',
     'commands/bench/run/bench',
     'commands/bench/run/guarantee',
+    'commands/bench/run/servers',
     'bundled/server/cluster',
     'bundled/server/fuzz',
     'bundled/server/host',

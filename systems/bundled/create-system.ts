@@ -103,6 +103,8 @@ export function createBundledSystem(options: BundledOptions): System {
     },
     traits: {
       scaleDefaults: (rttMs) => scaleDefaults(store.settings, rttMs),
+      // A planted bug may skip the sync.
+      getDurability: ({ bug = 'none' }) => (bug === 'none' ? 'synced' : undefined),
       hasNoLeader: store.hasNoLeader === true,
       hasUniqueTerms: options.hasUniqueTerms ?? false,
       leaderReports: { term: 'election' },

@@ -13,6 +13,7 @@ import type { ClusterNetwork } from './cluster-network.ts';
 import { createCpuControl } from './cpu-control.ts';
 import { includesData, moveFiles } from './data-files.ts';
 import { createDutyCycle } from './duty-cycle.ts';
+import { readExecutables } from './process-tree.ts';
 import { addFaultControls, faultEnvironment, needsClockLibrary } from './fault-controls.ts';
 import { faketimeSurvey } from './faketime.ts';
 import { createProcessLimiter, tryProcessLimits } from './limits.ts';
@@ -74,7 +75,11 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
       'open-files-limit': tryLimits,
     },
     limitCpu: createDutyCycle(node),
-    ...(isLinux() ? { limit: createProcessLimiter(pids), ...createCpuControl(node) } : {}),
+    ...(isLinux() && {
+      limit: createProcessLimiter(pids),
+      ...createCpuControl(node),
+      listExecutables: async () => readExecutables(await pids()),
+    }),
   };
   const place = configFor(id, root, context);
   const createdMs = Date.now();

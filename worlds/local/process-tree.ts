@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, readlink } from 'node:fs/promises';
 import { procPath } from '../../core/host/platform.ts';
 import { sendToGroup, signalGroup } from './process-group.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
@@ -90,4 +90,10 @@ export async function ignoreIfExited<Result>(
     if (line === '') return undefined;
     throw error;
   }
+}
+
+/** Returns the executables of processes on Linux, apart from those that have exited. */
+export async function readExecutables(pids: readonly number[]): Promise<string[]> {
+  const paths = pids.map((pid) => readlink(procPath(`${pid}/exe`)).catch(() => []));
+  return (await Promise.all(paths)).flat();
 }

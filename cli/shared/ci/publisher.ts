@@ -12,6 +12,7 @@ import { formatHeadline } from '../../../reports/headline.ts';
 import { wantsColor } from '../color.ts';
 import { getErrorExitCode } from '../errors.ts';
 import { applyFatalError, getFatalError, watchTermination } from '../interrupt.ts';
+import { onLateFailure } from '../late-failure.ts';
 import type { TestOutcome } from '../outcome.ts';
 import { createBareOutcome } from './bare-outcome.ts';
 import { isGitHubActions, publishToGitHub } from './github.ts';
@@ -139,13 +140,21 @@ export class Publisher {
       ...(tested.unwritten ?? []),
       ...(await writeReports(files, tested, this.#amend(tested, []))),
     ];
-    unwritten.push(...(await writePage(files, tested, this.#amend(tested, unwritten))));
+    const shown = this.#amend(tested, unwritten);
+    unwritten.push(...(await writePage(files, tested, shown)));
     const outcome = this.#amend(tested, unwritten);
     if (outcome.exitCode !== tested.exitCode) {
       await writeReports(await selectReplaceable(files), tested, outcome);
     }
+    if (outcome.exitCode !== shown.exitCode) await rewritePage(files, tested, outcome);
     const { exitCode, revokePass } = this.#saved ?? tested;
-    if (exitCode === exitCodes.valid && outcome.exitCode !== exitCodes.valid) {
+    if (outcome.exitCode === exitCodes.valid) {
+      onLateFailure(async (failure) => {
+        await writeReports(await selectReplaceable(files), tested, failure);
+        await rewritePage(files, tested, failure);
+        await revokePass?.(failure);
+      });
+    } else if (exitCode === exitCodes.valid) {
       unwritten.push(...((await revokePass?.(outcome)) ?? []));
     }
     // An annotation may need a history to be read again.
@@ -205,6 +214,17 @@ function writeReports(
     [junit, () => renderJunit(outcome)],
     [markdown, () => renderMarkdown(outcome)],
   ]);
+}
+
+/** Replaces a page that shows an earlier outcome. If the new one cannot be written, no page remains. */
+async function rewritePage(
+  files: ReportFiles,
+  tested: TestOutcome,
+  outcome: Outcome,
+): Promise<void> {
+  const { html } = await selectReplaceable(files);
+  await removeReports({ html });
+  await writePage({ html }, tested, outcome);
 }
 
 /** Resolves with the write errors. The page comes last, so that it can show those of the other reports. */

@@ -1,9 +1,8 @@
-import { errorPercent } from '../../../core/history/errors.ts';
 import type { Bench, BenchCell, BenchRound, FailedRound } from '../../../core/run/bench.ts';
 import { describeCell, describeSubjectCell } from '../../../reports/benchmark/cell-labels.ts';
 import { findLimit } from '../../../reports/benchmark/cells.ts';
-import { type Latencies, decodeLatencies } from '../../../reports/benchmark/latencies.ts';
-import { quantiles } from './metrics.ts';
+import { type MeasuredRound, measureRound } from '../../../reports/benchmark/round-metrics.ts';
+import { findStallMs } from '../../../reports/benchmark/stalls.ts';
 import type { Rounds, Side } from './sides.ts';
 import { decideBench } from '../analysis/conditions.ts';
 
@@ -87,62 +86,6 @@ function metricsByRound(rounds: ReadonlyMap<number, MeasuredRound>, lastRound: n
   );
 }
 
-type RoundMetrics = Readonly<Record<string, number | null>>;
-
-interface MeasuredRound {
-  readonly metrics: RoundMetrics;
-  /** The names of the metrics that fell among the timeouts. */
-  readonly lowerBounds: readonly string[];
-}
-
-function measureRound(round: BenchRound): MeasuredRound {
-  const { counts, measuredMs, costs, serverCpuPerOperationUs: cpuUs = null } = round;
-  const all = decodeLatencies([round]);
-  const percentiles = [
-    ...listPercentiles(all, '', { ...quantiles, max: 100 }),
-    ...Object.keys({ ...round.latencies, ...round.timeouts }).flatMap((kind) =>
-      listPercentiles(decodeLatencies([round], { kind }), `${kind}.`, quantiles),
-    ),
-  ];
-  const metrics = {
-    throughput: (1000 * counts.ok) / measuredMs,
-    ...Object.fromEntries(percentiles.map(({ name, valueMs }) => [name, valueMs])),
-    ...(all.count > 0 && { mean: all.meanMs }),
-    errors: errorPercent(round),
-    serverCpu: cpuUs === null ? null : cpuUs / 1000,
-    ...faultMetrics(round),
-    ...(costs ?? {}),
-  };
-  const lowerBounds = percentiles.flatMap(({ name, isLowerBound }) => (isLowerBound ? name : []));
-  return { metrics, lowerBounds };
-}
-
-function listPercentiles(
-  latencies: Latencies,
-  prefix: string,
-  percentiles: Readonly<Record<string, number>>,
-) {
-  if (latencies.count === 0) return [];
-  return Object.entries(percentiles).map(([name, percentile]) => {
-    const valueMs = latencies.percentileMs(percentile);
-    return {
-      name: `${prefix}${name}`,
-      valueMs,
-      isLowerBound: valueMs >= latencies.lowerBoundFromMs,
-    };
-  });
-}
-
-/** A round that never recovered from a fault has no recovery time; `collectCaveats` reports it. */
-function faultMetrics({ faults }: BenchRound): RoundMetrics {
-  if (faults.length === 0) return {};
-  const recoveries = faults.map(({ recoveredAfterMs }) => recoveredAfterMs);
-  return {
-    withoutService: Math.max(...faults.map(({ withoutServiceMs }) => withoutServiceMs)),
-    recovery: recoveries.includes(null) ? null : Math.max(...recoveries.map((each) => each ?? 0)),
-  };
-}
-
 function collectCaveats(
   rounds: readonly BenchRound[],
   failures: readonly FailedRound[],
@@ -171,6 +114,7 @@ function collectCaveats(
       ({ hasIntegerValues }) => hasIntegerValues === true,
       'used small integers instead of values of the given size',
     ),
+    ...describe((round) => findStallMs(round) !== null, 'stalled without a fault'),
     ...describe(({ counts }) => counts.ok === 0, 'had no successful operation'),
   ];
   if (failures.length === 0) return result;

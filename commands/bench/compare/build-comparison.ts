@@ -1,11 +1,11 @@
 import type { Validity } from '../../../core/verdict/verdict.ts';
 import type { Comparison, GateOutcome } from '../../../core/run/comparison.ts';
 import { listComparisonHeadlines } from '../../../reports/comparison/headlines.ts';
-import { adviseOnLimit, formatRoundsNeeded } from '../../../reports/comparison/format.ts';
+import { adviseOnLimit, formatRoundsNeeded, nameGate } from '../../../reports/comparison/format.ts';
 import { plural } from '../../../reports/format.ts';
 import { type Outcome, exitCodes } from '../../../core/verdict/exit-codes.ts';
 import { type Basis, pairCells, compareOverall, compareSides } from './compare-sides.ts';
-import { defaultMetrics } from './metrics.ts';
+import { defaultMetrics, isSpeed } from './metrics.ts';
 import { type Gate, evaluateGate } from './gate.ts';
 import { defaultMarginPercent } from './outcome.ts';
 import type { Side } from './sides.ts';
@@ -25,6 +25,8 @@ export interface ComparisonRequest extends ComparisonCriteria {
   /** The first side is the baseline. */
   readonly sides: readonly [Side, ...Side[]];
   readonly basis: Basis;
+  /** The terms in which the measured systems were unequal. Default: none. */
+  readonly unequal?: readonly string[];
   /** Known differences between the sides. */
   readonly warnings: readonly string[];
   /** The metric of the headline if the user names none. Default: throughput. */
@@ -36,6 +38,7 @@ export interface ComparisonRequest extends ComparisonCriteria {
 /** Compares the sides, evaluates the gates and summarizes the result in one sentence. */
 export function buildComparison(request: ComparisonRequest): Comparison {
   const { kind, sides, basis, gates, headline = 'throughput', alpha = falseAlarmRate } = request;
+  const { unequal = [] } = request;
   const marginPercent = request.marginPercent ?? defaultMarginPercent;
   const [baseline, ...candidates] = sides;
   if (candidates.every((side) => pairCells(baseline, side).length === 0)) {
@@ -46,9 +49,12 @@ export function buildComparison(request: ComparisonRequest): Comparison {
   }
   const wanted = request.metrics.length > 0 ? request.metrics : defaultMetrics;
   const gated = gates.map(({ figure }) => figure);
-  const metrics = [...new Set([...wanted, ...gated])];
+  const gatesSpeed = gated.some(isSpeed);
+  const isLimited = candidates.some(({ cells }) => cells.some((cell) => cell.isGeneratorLimited));
+  const substitutes = gatesSpeed && isLimited ? ['serverCpu'] : [];
+  const metrics = [...new Set([...wanted, ...gated, ...substitutes])];
   const primary = [gated, request.metrics].find((names) => names.length > 0) ?? [headline];
-  const options = { basis, metrics, primary, alpha, marginPercent };
+  const options = { basis, metrics, primary, gatesSpeed, alpha, marginPercent };
   const analyzed = compareSides(sides, options);
   const gaps = candidates.flatMap((side) => listGaps(baseline, side));
   const outcomes = gates.map((gate) => evaluateGate(gate, analyzed, gaps));
@@ -70,6 +76,7 @@ export function buildComparison(request: ComparisonRequest): Comparison {
     rows: analyzed.map(({ row }) => row),
     overall: compareOverall(sides, options),
     gates: outcomes,
+    ...(unequal.length > 0 && { unequal }),
     warnings,
   } as const;
   if (gates.length > 0) return { ...comparison, ...decideGates(comparison) };
@@ -108,7 +115,7 @@ function rejectSide(
 function decideGates(comparison: Pick<Comparison, 'kind' | 'things' | 'rows' | 'gates'>): Outcome {
   const { rows, gates } = comparison;
   const describe = (some: readonly GateOutcome[], what: string): string =>
-    `${plural(some.length, 'gate')} ${what}: ${some.map(({ text }) => text).join(', ')}`;
+    `${plural(some.length, 'gate')} ${what}: ${some.map(nameGate).join(', ')}`;
   const invalid = rejectSide(comparison, 'invalid');
   if (invalid !== undefined) return invalid;
   const missed = gates.filter(({ outcome }) => outcome === 'missed');

@@ -177,6 +177,25 @@ describe('a comparison of benchmarks', () => {
     expect(compareBenches(limit(' c'), none).reason).toMatch(/^inconclusive: dtest itself/u);
   });
 
+  it.each([
+    ['as much CPU time', 1, '', 0],
+    ['20 % more CPU time, which is 17 % less throughput', 1.2, '', 0],
+    ['30 % more CPU time, which is 23 % less throughput', 1.3, '', 3],
+    ['as much CPU time, but did not keep up with the generator', 1, 'raft', 2],
+    ['no measured CPU time', null, '', 2],
+  ])('gates a server that has %s', (_, factor, limited, exitCode) => {
+    const [{ bench }] = pair({});
+    const rounds = bench.rounds.map((round) => ({
+      ...round,
+      generator: { ...round.generator, limitedBy: round.cell.startsWith(limited) ? 'busy' : null },
+      serverCpuPerOperationUs: factor && (round.cell.startsWith('raft') ? 50 : 50 * factor),
+    }));
+    const gates = parseGates('throughput<-20%');
+    const comparison = compareBenches([saved({ ...bench, rounds })], { gates, metrics: [] });
+    expect(comparison.exitCode, comparison.reason).toBe(exitCode);
+    expect(comparison.reason.includes('by server CPU time')).toBe(exitCode !== 2);
+  });
+
   it('does not advise more threads if the delays limited the rounds', () => {
     const [{ bench }] = pair({});
     const network = { roundTrips: [], leaders: [], clientRegions: [], limitedBy: 'late packets' };

@@ -13,6 +13,7 @@ import type { Side } from './sides.ts';
 import { minSessions, estimateRatioSpread } from './spread.ts';
 import { falseAlarmRate, findStageAlpha } from './stages.ts';
 import { listFactDifferences } from './warnings.ts';
+import { listMeasuredSubjects, listUnequalTerms } from '../../../reports/benchmark/subjects.ts';
 import { describePublishedPorts } from '../../../reports/benchmark/notes.ts';
 
 /** A saved benchmark and its directory. */
@@ -107,6 +108,7 @@ export function compareBenches(
     kind: 'benches',
     basis: separateSessionsBasis(first, several),
     sides: [side(first), ...others.map(side)],
+    unequal: listUnequalBenches(saved, several),
     warnings: [
       ...warnOfPublishedPorts(saved),
       ...others.flatMap((other) => benchDifferences(first, other)),
@@ -137,8 +139,24 @@ function compareSubjects(saved: SavedBench, criteria: ComparisonCriteria): Compa
     kind: 'benches',
     basis: interleavedBasis,
     sides: [side(first), ...others.map(side)],
+    unequal: listUnequalTerms(listMeasuredSubjects(bench)),
     warnings: warnOfPublishedPorts([saved]),
   });
+}
+
+/** If cells are matched by subject, each subject is compared only with its namesakes. */
+function listUnequalBenches(saved: readonly SavedBench[], named: boolean): string[] {
+  const all = saved.flatMap(({ bench, label }) =>
+    listMeasuredSubjects(bench).map((subject) => ({ subject, label })),
+  );
+  return [...Map.groupBy(all, ({ subject }) => named && subject.name).values()].flatMap((group) =>
+    listUnequalTerms(
+      group.map(({ subject, label }) => ({
+        ...subject,
+        name: named ? `${subject.name} in ${label}` : label,
+      })),
+    ),
+  );
 }
 
 function warnOfPublishedPorts(saved: readonly SavedBench[]): string[] {

@@ -33,6 +33,8 @@ export interface CompareSidesOptions {
   readonly metrics: readonly string[];
   /** The metrics that a gate or the headline uses. */
   readonly primary: readonly string[];
+  /** Whether a gate judges a speed, and so needs the server's CPU time where the generator was the limit. */
+  readonly gatesSpeed?: boolean;
   /** The probability of a false alarm in any primary row. */
   readonly alpha: number;
   readonly marginPercent: number;
@@ -42,9 +44,11 @@ export interface CompareSidesOptions {
 export interface AnalyzedMetric {
   readonly row: ComparedMetric;
   readonly interval: Interval | null;
+  /** Whether only the load generator limited the cell, and did so for the candidate, which thus kept up with it. */
+  readonly hasKeptUp: boolean;
 }
 
-interface PendingRow {
+interface PendingRow extends Pick<AnalyzedMetric, 'hasKeptUp'> {
   readonly row: Omit<ComparedMetric, 'change' | 'verdict' | 'outcome' | 'isPrimary'>;
   readonly spec: MetricSpec;
   readonly measured: MetricSamples;
@@ -56,14 +60,15 @@ interface PendingRow {
  */
 export function compareSides(
   [baseline, ...candidates]: readonly [Side, ...Side[]],
-  { basis, metrics, primary, alpha, marginPercent }: CompareSidesOptions,
+  { basis, metrics, primary, gatesSpeed = false, alpha, marginPercent }: CompareSidesOptions,
 ): readonly AnalyzedMetric[] {
   const pending = candidates.flatMap((side) =>
     pairCells(baseline, side).flatMap(({ before, after }) =>
       metrics.flatMap((figure) => prepareRow({ before, after, figure, side }, basis)),
     ),
   );
-  const isPrimary = ({ row }: PendingRow): boolean => primary.includes(row.figure);
+  const isPrimary = ({ row, hasKeptUp }: PendingRow): boolean =>
+    primary.includes(row.figure) || (gatesSpeed && hasKeptUp && row.figure === 'serverCpu');
   const families = Map.groupBy(pending, (each) => (isPrimary(each) ? null : each.row.figure));
   const intervals = new Map(
     [...families.values()].flatMap((family) => {
@@ -77,7 +82,8 @@ export function compareSides(
   return pending.map((each) => {
     const interval = openAtTimeouts(intervals.get(each) ?? null, each.row);
     const conclusion = concludeMetric(each.spec, interval, marginPercent);
-    return { row: { ...each.row, ...conclusion, isPrimary: isPrimary(each) }, interval };
+    const row = { ...each.row, ...conclusion, isPrimary: isPrimary(each) };
+    return { row, interval, hasKeptUp: each.hasKeptUp };
   });
 }
 
@@ -184,6 +190,7 @@ function prepareRow({ before, after, figure, side }: RowRequest, basis: Basis): 
     return isGeometric ? computeGeometricMean(values) : computeMean(values);
   };
   const isLimited = before.isGeneratorLimited === true || after.isGeneratorLimited === true;
+  const isDelayLimited = [before, after].some((cell) => cell.isDelayLimited);
   return [
     {
       row: {
@@ -197,11 +204,12 @@ function prepareRow({ before, after, figure, side }: RowRequest, basis: Basis): 
         candidate: average(candidate),
         ...(before.lowerBounds?.includes(figure) && { isBaselineLowerBound: true }),
         ...(after.lowerBounds?.includes(figure) && { isCandidateLowerBound: true }),
-        ...(isSpeed(spec) && compareErrors(before, after)),
+        ...(isTimed(spec) && compareErrors(before, after)),
         rounds: { baseline: baseline.length, candidate: candidate.length },
         ...(isLimited && { isGeneratorLimited: true }),
-        ...([before, after].some((cell) => cell.isDelayLimited) && { isDelayLimited: true }),
+        ...(isDelayLimited && { isDelayLimited: true }),
       },
+      hasKeptUp: after.isGeneratorLimited === true && !isDelayLimited,
       spec,
       measured: {
         baseline,
@@ -215,7 +223,7 @@ function prepareRow({ before, after, figure, side }: RowRequest, basis: Basis): 
   ];
 }
 
-function isSpeed({ unit }: MetricSpec): boolean {
+function isTimed({ unit }: MetricSpec): boolean {
   return unit === '/s' || unit === 'ms';
 }
 

@@ -23,15 +23,18 @@ describe('comparison charts', () => {
     const both = ['12-00-00.000', '12-40-00.500'].map((time, at) =>
       saved(at === 0 ? old! : now!, `bench-raft/2026-01-31T${time}`),
     );
-    expect(labels(chart(both, 'throughput-p99'))).toEqual(['12-00-00', '12-40-00']);
+    expect(labels(chart(both, 'p99-latency-by-throughput'))).toEqual(['12-00-00', '12-40-00']);
     const elsewhere = [saved(old!, 'bench-raft/1'), saved(now!, 'other/1')];
-    expect(labels(chart(elsewhere, 'throughput-p99'))).toEqual(['bench-raft/1', 'other/1']);
+    expect(labels(chart(elsewhere, 'p99-latency-by-throughput'))).toEqual([
+      'bench-raft/1',
+      'other/1',
+    ]);
   });
 
   it('include the system name if a benchmark has several systems', () => {
     const subjects = ['raft', 'paxos'];
     const both = [3, 4].map((seed) => saved(sampleBench({ seed, subjects }), `b/${seed}`));
-    expect(labels(chart(both, 'throughput-p99'))).toEqual([
+    expect(labels(chart(both, 'p99-latency-by-throughput'))).toEqual([
       '3 raft',
       '3 paxos',
       '4 raft',
@@ -41,7 +44,7 @@ describe('comparison charts', () => {
 
   it('omit cells that only one benchmark measured', () => {
     const more = sampleBench({ seed: 6, clients: [16, 64, 256] });
-    const { series } = chart([saved(old!, 'b/1'), saved(more, 'b/2')], 'throughput-p99');
+    const { series } = chart([saved(old!, 'b/1'), saved(more, 'b/2')], 'p99-latency-by-throughput');
     expect(series.map(({ pointLabels }) => pointLabels)).toEqual([
       ['16', '64'],
       ['16', '64'],
@@ -50,6 +53,9 @@ describe('comparison charts', () => {
 
   it('plot the systems of a single benchmark unchanged', () => {
     const bench = sampleBench({ seed: 5, subjects: ['raft', 'paxos'] });
-    expect(labels(chart([saved(bench, 'b/5')], 'latency-distribution'))).toEqual(['raft', 'paxos']);
+    expect(labels(chart([saved(bench, 'b/5')], 'latency-by-percentile'))).toEqual([
+      'raft',
+      'paxos',
+    ]);
   });
 });

@@ -76,7 +76,7 @@ describe('a gate', () => {
     },
   );
 
-  it('is never met by a cell that the load generator limited, but can be missed', () => {
+  it('is not met by a limited cell without a CPU time, but can be missed', () => {
     expect(evaluate({ c64: [10, 10, 10] }, 'p99', true)).toMatchObject({
       isInconclusive: true,
       isGeneratorLimited: true,

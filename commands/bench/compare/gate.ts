@@ -1,7 +1,7 @@
 import type { ComparedMetric, GateOutcome } from '../../../core/run/comparison.ts';
 import { formatChange } from '../../../reports/comparison/format.ts';
 import type { AnalyzedMetric } from './compare-sides.ts';
-import { formatMetricNames, findMetric } from './metrics.ts';
+import { type MetricSpec, formatMetricNames, findMetric, isSpeed } from './metrics.ts';
 import {
   type Tolerance,
   countRoundsNeeded,
@@ -81,70 +81,115 @@ function assertReachable({ text, figure, limit }: Gate): void {
   );
 }
 
+/** What a gate demands of one cell. */
+interface Check {
+  readonly row: ComparedMetric;
+  readonly interval: Interval;
+  readonly tolerance: Tolerance;
+  /** Whether a limit of dtest may hide a regression, so that the interval rules out nothing. */
+  readonly isBlind: boolean;
+}
+
 /**
  * Evaluates a gate. It is missed only if the change exceeds the limit and is statistically
- * significant. Otherwise it is inconclusive, unless every interval rules out such a change. A cell
- * that the load generator limited rules out nothing, because the limit may hide a regression.
+ * significant. Otherwise it is inconclusive, unless every interval rules out such a change.
  * `gaps` describes the measurements that the comparison lacks, without which no gate is met.
  */
 export function evaluateGate(
-  { text, figure, limit }: Gate,
+  gate: Gate,
   metrics: readonly AnalyzedMetric[],
   gaps: readonly string[] = [],
 ): GateOutcome {
+  const { text, figure } = gate;
   const spec = findMetric(figure);
   const matching = metrics.filter(({ row }) => row.figure === figure);
-  const measured = matching.flatMap(({ row, interval }) =>
-    interval === null ? [] : { row, interval },
+  const checks = matching.flatMap((metric) =>
+    spec ? chooseCheck(gate, spec, metric, metrics) : [],
   );
+  const usesServerCpu = checks.some(({ row }) => row.figure !== figure);
+  const name = { text, ...(usesServerCpu && { usesServerCpu }) };
   const lackData = (reasons: readonly string[]): GateOutcome => ({
-    text,
+    ...name,
     outcome: 'nothing to judge',
     isInconclusive: true,
     reasons,
   });
-  if (spec === undefined || measured.length === 0) {
+  if (checks.length === 0) {
     const why =
       matching.length === 0
         ? `no round measured ${figure}`
         : `fewer than three rounds of each measured ${figure}`;
     return lackData([why, ...gaps]);
   }
-  const tolerance = getGateTolerance(spec, limit);
-  const beyond = measured.filter(({ interval }) => measureSlack(interval, tolerance) < 0);
-  const missed = beyond.filter(({ row }) => row.verdict === 'worse');
+  const missed = checks.filter(isMissed);
   if (missed.length > 0) {
     const reasons = missed.map(({ row }) => formatChange(row));
-    const nearness = missed.every(({ interval }) => isNearLimit(interval, tolerance)) && {
-      isNearLimit: true as const,
-    };
-    return { text, outcome: 'missed', isInconclusive: false, ...nearness, reasons };
+    const nearness = missed.every(isNearLimit) && { isNearLimit: true as const };
+    return { ...name, outcome: 'missed', isInconclusive: false, ...nearness, reasons };
   }
   const unmeasured = [...gaps, ...matching.flatMap(({ row }) => explainUnmeasured(row))];
   if (unmeasured.length > 0) return lackData(unmeasured);
-  const outcome = beyond.length > 0 ? 'not shown' : 'met';
-  const open = matching.filter(
-    ({ row, interval }) =>
-      row.isGeneratorLimited === true || interval === null || !isWithin(interval, tolerance),
+  const outcome = checks.some(isBeyond) ? 'not shown' : 'met';
+  const open = checks.filter(
+    ({ isBlind, interval, tolerance }) => isBlind || !isWithin(interval, tolerance),
   );
-  if (open.length === 0) return { text, outcome, isInconclusive: false, reasons: [] };
-  const needed = open.map(({ row, interval }) => {
-    if (interval === null || row.isGeneratorLimited === true) return null;
+  const lacking = matching.filter(({ interval }) => interval === null);
+  const reasons = [...open, ...lacking].map(({ row }) => formatChange(row));
+  if (reasons.length === 0) return { ...name, outcome, isInconclusive: false, reasons };
+  const needed = open.map(({ isBlind, interval, tolerance }) => {
+    if (isBlind) return null;
     const slack = measureSlack(interval, tolerance);
     return countRoundsNeeded(interval, slack < 0 ? Math.abs(interval.estimate) : slack);
   });
+  const isHopeless = lacking.length > 0 || needed.includes(null);
   return {
-    text,
+    ...name,
     outcome,
     isInconclusive: true,
-    roundsNeeded: needed.includes(null) ? null : Math.max(...needed.map((each) => each ?? 0)),
-    ...(open.some(({ row }) => row.isGeneratorLimited) && { isGeneratorLimited: true }),
-    ...(open.some(
-      ({ row, interval }) =>
-        interval !== null && !row.isGeneratorLimited && isNearLimit(interval, tolerance),
-    ) && { isNearLimit: true }),
-    reasons: open.map(({ row }) => formatChange(row)),
+    roundsNeeded: isHopeless ? null : Math.max(...needed.map((each) => each ?? 0)),
+    ...(open.some(({ isBlind }) => isBlind) && { isGeneratorLimited: true }),
+    ...(open.some((check) => !check.isBlind && isNearLimit(check)) && { isNearLimit: true }),
+    reasons,
   };
+}
+
+/**
+ * Chooses what a gate judges in one cell. If the candidate kept up with a saturated load generator,
+ * the speed of the cell is that of the generator. The server's CPU time per operation then stands
+ * in for it, because that decides how fast a saturated server is: 25 % more CPU time is 20 % less
+ * throughput. A speed that is clearly worse nevertheless still misses the gate.
+ */
+function chooseCheck(
+  { figure, limit }: Gate,
+  spec: MetricSpec,
+  { row, interval, hasKeptUp }: AnalyzedMetric,
+  metrics: readonly AnalyzedMetric[],
+): Check | [] {
+  if (interval === null) return [];
+  const tolerance = getGateTolerance(spec, limit);
+  const own = { row, interval, tolerance, isBlind: row.isGeneratorLimited === true };
+  if (!hasKeptUp || isMissed(own)) return own;
+  if (!isSpeed(figure)) return { ...own, isBlind: false };
+  const cpu = metrics.find(
+    ({ row: { figure: other, thing, cell } }) =>
+      other === 'serverCpu' && thing === row.thing && cell === row.cell,
+  );
+  if (cpu?.interval == null) return own;
+  const high = spec.better === 'higher' ? -tolerance.low : tolerance.high;
+  return {
+    row: cpu.row,
+    interval: cpu.interval,
+    tolerance: { low: -Infinity, high },
+    isBlind: false,
+  };
+}
+
+function isBeyond({ interval, tolerance }: Check): boolean {
+  return measureSlack(interval, tolerance) < 0;
+}
+
+function isMissed(check: Check): boolean {
+  return isBeyond(check) && check.row.verdict === 'worse';
 }
 
 function explainUnmeasured(row: ComparedMetric): string[] {
@@ -158,7 +203,7 @@ function explainUnmeasured(row: ComparedMetric): string[] {
 const minNarrowing = 0.8;
 
 /** Returns whether an interval contains the limit, and would become narrower with more rounds. */
-function isNearLimit({ low, high, predictHalfWidth }: Interval, tolerance: Tolerance): boolean {
+function isNearLimit({ interval: { low, high, predictHalfWidth }, tolerance }: Check): boolean {
   const bound = Number.isFinite(tolerance.low) ? tolerance.low : tolerance.high;
   const halfWidth = (high - low) / 2;
   if (!(low < bound && bound < high && Number.isFinite(halfWidth))) return false;

@@ -1,4 +1,5 @@
 import type { MetricUnit } from '../../../core/run/comparison.ts';
+import { quantiles } from '../../../reports/benchmark/round-metrics.ts';
 
 /** The definition of a metric. */
 export interface MetricSpec {
@@ -73,8 +74,10 @@ export function isRatio(name: string): boolean {
   return findMetric(name)?.effect === 'ratio';
 }
 
-/** The latency percentiles that are available per operation type. */
-export const quantiles = { p50: 50, p90: 90, p99: 99, 'p99.9': 99.9 } as const;
+/** Returns whether a metric is a speed, which a saturated load generator distorts. */
+export function isSpeed(name: string): boolean {
+  return name !== 'serverCpu' && ['/s', 'ms'].includes(findMetric(name)?.unit ?? '');
+}
 
 /** Lists the accepted metric names for error messages. */
 export function formatMetricNames(): string {

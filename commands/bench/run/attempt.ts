@@ -5,6 +5,7 @@ import { computeRoundMs } from '../analysis/warm-up.ts';
 import { DockerFailed } from '../../shared/runs/local-fallback.ts';
 import { messageOf } from '../../../core/failure.ts';
 import { lookUp } from '../../../core/collections/lookup.ts';
+import { describeSubject } from './describe-subject.ts';
 import { planRoundFault } from './fault-choices.ts';
 import { worldForSystem } from './null-systems.ts';
 import { BenchInterruptedError, measureRound } from './measure.ts';
@@ -77,17 +78,22 @@ async function measureOne(
   const fault =
     choice === null ? null : planRoundFault(choice, { seed: request.seed, round, roundMs });
   const earlier = state.rounds.find((each) => each.cell === cell.id);
+  const system = lookUp('system', request.known, cell.system);
   progress.begin(planned);
   const measured = await measureRound(planned, fault, {
     ...context,
-    system: lookUp('system', request.known, cell.system),
+    system,
     runId: `${context.runId}-${++state.clustersStarted}`,
     roundMs,
     hasIntegerValues: earlier === undefined ? undefined : (earlier.hasIntegerValues ?? false),
     // A system that has started before is just slow, and need not be explained in every round.
     onSlowStart: earlier === undefined ? context.onNote : undefined,
     world: await worldForSystem(cell.system, context.world),
-    onFacts: (facts) => (state.clusters[cell.system] = facts),
+    async onReady(cluster) {
+      state.clusters[cell.system] = cluster.facts;
+      if (state.subjects.some(({ name }) => name === cell.subject)) return;
+      state.subjects.push(await describeSubject(system, cell, cluster, request.test));
+    },
   });
   progress.end();
   return measured;

@@ -3,6 +3,7 @@ import type {
   Bench,
   BenchCell,
   BenchRound,
+  BenchSubject,
   FailedRound,
   ObjectiveFound,
 } from '../../../core/run/bench.ts';
@@ -41,6 +42,7 @@ export interface BenchContext {
 
 /** The results collected so far. */
 export interface BenchState {
+  readonly subjects: BenchSubject[];
   readonly cells: BenchCell[];
   readonly rounds: BenchRound[];
   readonly failures: FailedRound[];
@@ -53,6 +55,7 @@ export interface BenchState {
 /** Creates the state of a benchmark before its first round. */
 export function emptyState(): BenchState {
   return {
+    subjects: [],
     cells: [],
     rounds: [],
     failures: [],
@@ -66,7 +69,7 @@ export function emptyState(): BenchState {
 /** Builds the benchmark result from the rounds measured so far. */
 export function buildBench(context: BenchContext, state: BenchState): Bench {
   const { name, startedAt, command, request, facts } = context;
-  const { cells, rounds, objectives, failures, clusters } = state;
+  const { subjects, cells, rounds, objectives, failures, clusters } = state;
   return maskData({
     schema: 2,
     name,
@@ -77,6 +80,7 @@ export function buildBench(context: BenchContext, state: BenchState): Bench {
     ...(request.budgetMs !== null && { isStaged: true }),
     ...(!state.isFinished && { isUnfinished: true }),
     pinning: context.pinner.getPinning(),
+    subjects,
     cells,
     rounds,
     objectives,

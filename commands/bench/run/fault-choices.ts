@@ -6,6 +6,7 @@ import type { PlannedFault } from '../../../core/run/run.ts';
 import type { System } from '../../../core/system/system.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { UsageError } from '../../../core/failure.ts';
+import { dependsOnLeader, whyLeaderHidden } from '../../../plan/leader-faults.ts';
 import { findViolatedAssumption, parseNemesis } from '../../../plan/nemesis-choice.ts';
 import { whyFaultUnsupported, whyTooFewNodes } from '../../../plan/worlds/compatibility.ts';
 import { nemeses } from '../../../nemesis/index.ts';
@@ -55,9 +56,22 @@ export function parseFaultChoices(
       .find((clause) => clause !== null) ??
     whyTooFewNodes(kind, topology.nodes) ??
     whyUnmeasurable(kind);
+  // The name of a kind selects only the variants that mean the same in every system.
+  const hasNoLeader = systems.some(
+    ({ driver, traits }) => driver.reportsLeader === false || traits?.hasNoLeader === true,
+  );
+  const nemesisScope = {
+    world,
+    mode: 'safety',
+    topology,
+    hasNoLeader,
+    outside,
+    impossible,
+  } as const;
   const found = [...new Set(wanted)].flatMap((name): (FaultChoice | null)[] => {
     if (name === 'none') return [null];
-    const choices = parseNemesis(name, { world, mode: 'safety', topology, outside, impossible });
+    const choices = parseNemesis(name, nemesisScope);
+    for (const choice of choices) assertLeaderVisible(choice, systems);
     return choices.map((choice) => ({
       ...choice,
       name: name === 'all' ? choice.nemesis.name : name,
@@ -75,6 +89,16 @@ export function parseFaultChoices(
     );
   }
   return choices;
+}
+
+function assertLeaderVisible(
+  { nemesis, variants }: NemesisChoice,
+  systems: readonly System[],
+): void {
+  const variant = variants.find((each) => dependsOnLeader(nemesis, each));
+  const [why] = systems.flatMap((system) => whyLeaderHidden(system) ?? []);
+  if (variant === undefined || why === undefined) return;
+  throw new UsageError(`the fault "${nemesis.name}:${variant}" is impossible: ${why}`);
 }
 
 function whyUnmeasurable(kind: string): string | null {
@@ -102,13 +126,15 @@ export function planRoundFault(
   }: { readonly seed: number; readonly round: number; readonly roundMs: number },
 ): RoundFault {
   const rng = rngOf(seed, `fault of round ${round}`);
+  const variant = rng.pick(variants);
   return {
     nemesis,
     planned: {
       atMs: Math.round(roundMs * beginsAt),
       durationMs: Math.round(roundMs * (endsAt - beginsAt)),
       kind: nemesis.name,
-      variant: rng.pick(variants),
+      variant,
+      ...(dependsOnLeader(nemesis, variant) && { needsLeader: true }),
       draw: rng.int(0, 2 ** 32 - 1),
       ...aim,
     },

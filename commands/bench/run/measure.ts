@@ -16,6 +16,8 @@ import { type Statuses, computeOperationCosts } from '../analysis/node-costs.ts'
 import { minWarmUpFraction } from '../analysis/warm-up.ts';
 import { type FaultLoop, createFaultLoop } from '../../../runner/faults/fault-loop.ts';
 import { listFaultWindows } from '../../../runner/faults/fault-windows.ts';
+import { noSoleWriter } from '../../../runner/faults/sole-writer.ts';
+import type { FaultLoopOptions } from '../../../runner/faults/loop-options.ts';
 import { type Session, openSession } from '../../../runner/session.ts';
 import { observe } from '../../../runner/observer.ts';
 import { waitUntilReady } from '../../../runner/phases/prepare-cluster.ts';
@@ -35,6 +37,7 @@ import { findWeakerGuarantee, planGuarantee } from './guarantee.ts';
 import { placeLeader, watchNetwork } from './round-network.ts';
 import { measureCpuUsage } from './server-cpu.ts';
 import { needsIntegers } from './value-probe.ts';
+import { createWriterProbe } from './writer-probe.ts';
 
 /** The inputs of one round. Its `runId` is unique to its cluster. */
 export interface MeasureContext extends BenchContext {
@@ -45,8 +48,8 @@ export interface MeasureContext extends BenchContext {
   readonly hasIntegerValues: boolean | undefined;
   /** Receives the world's warnings, and the problem and the last log lines while the start is slow. */
   readonly onSlowStart: ((line: string) => void) | undefined;
-  /** Receives the facts that the world reports about the cluster. */
-  readonly onFacts: (facts: Cluster['facts']) => void;
+  /** Receives the cluster when it is ready. */
+  readonly onReady: (cluster: Cluster) => Promise<void>;
 }
 
 /** Thrown when the user interrupts the benchmark. The current round is discarded. */
@@ -89,8 +92,8 @@ export async function measureRound(
     await using session = await openSession(test, needs, { signal, onNote: context.onSlowStart });
     const { cluster } = session;
     assertFaultSupported(fault, cluster);
-    context.onFacts(cluster.facts);
     await prepareCluster(session, context);
+    await context.onReady(cluster);
     if (cell.geography !== undefined) await placeLeader(cluster, system);
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
     const job = await createJob(session, { cell, round, journalDir }, context);
@@ -194,6 +197,7 @@ async function runLoad(
     progress.stage('loading');
     const nodeWatch = await session.watch(recorder.nowNs);
     await generator.prepare(job, epochNs);
+    const findWriter = await prepareWriterProbe(cluster, context);
     // The delay begins only now, because it would make the start and the preload slow.
     const watch = cell.geography && (await watchNetwork(cluster, cell.geography));
     const before = await sampleStatuses(cluster, system);
@@ -209,7 +213,7 @@ async function runLoad(
       signal: ended.signal,
     });
     const [generated] = await settleAll([
-      withFault(work, { ...context, cluster, recorder, fromNs }),
+      withFault(work, { ...context, cluster, recorder, fromNs, findWriter }),
       Promise.resolve(watch?.probe(fault?.planned.atMs ?? roundMs, signal)),
     ]);
     signal.throwIfAborted();
@@ -243,7 +247,21 @@ async function runLoad(
   }
 }
 
-interface FaultContext extends LoadContext {
+/** If the fault needs a leader that the nodes do not name, makes sure before the load that one can be found. */
+async function prepareWriterProbe(
+  { nodes }: Cluster,
+  { system, job, fault, generator }: LoadContext,
+): Promise<FaultLoopOptions['findWriter']> {
+  if (fault?.planned.needsLeader !== true || system.driver.reportsLeader !== false)
+    return undefined;
+  const findWriter = createWriterProbe(system, listClientNodes(system, nodes), job);
+  if ((await findWriter()) !== undefined) return findWriter;
+  generator.stop();
+  const { kind, variant } = fault.planned;
+  throw new Error(`the fault "${kind}:${variant}" is impossible: ${noSoleWriter}`);
+}
+
+interface FaultContext extends LoadContext, Pick<FaultLoopOptions, 'findWriter'> {
   readonly cluster: Cluster;
   readonly recorder: Recorder;
   readonly fromNs: number;
@@ -257,7 +275,7 @@ async function withFault(
   work: Promise<LoadOutput>,
   faultContext: FaultContext,
 ): Promise<LoadOutput> {
-  const { cluster, system, fault, recorder, fromNs, signal } = faultContext;
+  const { cluster, system, fault, recorder, fromNs, signal, findWriter } = faultContext;
   if (fault === null) return work;
   const ended = new AbortController();
   await using observer = observe({
@@ -277,6 +295,7 @@ async function withFault(
     recorder,
     signal: AbortSignal.any([signal, ended.signal]),
     traits: system.traits,
+    findWriter,
   });
   const injecting = faults.run();
   injecting.catch(() => ended.abort());

@@ -12,6 +12,7 @@ import { parseDuration } from '../../../plan/options/durations.ts';
 import type { TestFlags } from '../../../plan/options.ts';
 import { parseGeography } from '../../../plan/geography.ts';
 import { UsageError } from '../../../core/failure.ts';
+import { plural } from '../../../reports/format.ts';
 import { lookUp } from '../../../core/collections/lookup.ts';
 import { worldTraits } from '../../../core/cluster/world-traits.ts';
 import { assertValidSettings, assertWorldSupported } from '../../../plan/worlds/compatibility.ts';
@@ -77,10 +78,10 @@ export function parseBenchRequest(
     const settings = subjects[at]?.settings ?? {};
     // An option of the guarantee that does not apply must not cost a round.
     planGuarantee(system, test, { world, settings });
+    for (const count of nodes) assertValidSettings(system, settings, count);
     if (system.file === undefined) continue;
     assertWorldSupported(system, world);
     assertUpdatesHaveKeys(system, world, { operations: keyOperationsOf(system).slice(1) });
-    assertValidSettings(system, settings, Math.max(...nodes));
   }
   const budgetMs = parseDuration(options.budget, '--budget');
   const isCompared =
@@ -148,10 +149,11 @@ function parseNodeCounts(
       ? [chooseDefaultNodes(systems)]
       : parseIntegers(nodes, '--nodes', { min: 1, max: 49 });
   const max = Math.max(...counts);
-  const small = systems.find(({ traits: { maxNodes = Infinity } = {} }) => maxNodes < max);
-  if (small === undefined) return counts;
+  const limit = Math.min(...systems.map(({ traits }) => traits?.maxNodes ?? Infinity));
+  if (max <= limit) return counts;
+  const { name = '' } = systems.find(({ traits }) => traits?.maxNodes === limit) ?? {};
   throw new UsageError(
-    `expected at most ${small.traits?.maxNodes ?? max} node of the system "${small.name}", got ${nodes?.join(',') ?? `${max} (the default)`}; use --nodes 1`,
+    `expected at most ${plural(limit, 'node')} of the system "${name}", got ${nodes?.join(',') ?? `${max} (the default)`}; use --nodes ${limit}`,
   );
 }
 

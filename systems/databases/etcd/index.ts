@@ -5,7 +5,7 @@ import type { NodeConfig, System } from '../../../core/system/system.ts';
 import { createEtcdClient } from './client.ts';
 import { formatAuthority } from './grpc-call.ts';
 import { openGrpc } from './grpc-session.ts';
-import { inspectEtcd, moveLeader } from './inspect.ts';
+import { inspectEtcd, moveLeader, readVersion } from './inspect.ts';
 import { createEtcdLoadClient } from './load-client.ts';
 import { operationNames } from './operations.ts';
 
@@ -47,6 +47,10 @@ export const etcd: System = {
       createEtcdLoadClient(() => clientAddress(target), isSerializable(chosen), options),
     inspect: (node) => inspectEtcd(node.id, clientAddress(node)),
     moveLeader,
+    readVersion,
+  },
+  traits: {
+    getDurability: (chosen) => (chosen['unsafe-no-fsync'] === 'true' ? 'unsynced' : 'synced'),
   },
   settings,
   launch: {

@@ -10,7 +10,7 @@ import {
   readStatus,
   statusCall,
 } from './messages.ts';
-import { bitsField } from './protobuf.ts';
+import { bitsField, readMessage } from './protobuf.ts';
 
 /** A node that does not report its status within this time counts as unresponsive. */
 const deadlineMs = 500;
@@ -23,6 +23,16 @@ export async function inspectEtcd(id: NodeId, address: Address): Promise<NodeSta
     // Any member serves the member list locally.
     const names = readMemberList(await callOrThrow(session, memberListCall));
     return toNodeStatus(id, status, names);
+  } finally {
+    session.close();
+  }
+}
+
+export async function readVersion(node: Node): Promise<string> {
+  const session = await openGrpc(clientAddress(node), deadlineMs);
+  try {
+    const status = readMessage(await callOrThrow(session, statusCall));
+    return `etcd ${new TextDecoder().decode(status.bytes(2))}`;
   } finally {
     session.close();
   }

@@ -35,7 +35,11 @@ export const redis: System = {
       createRespLoadClient(() => clientAddress(target), options),
     inspect: (node) => inspectRedis(node.id, clientAddress(node)),
   },
-  traits: { maxNodes: 1 },
+  traits: {
+    maxNodes: 1,
+    getDurability: (settings) =>
+      readSettings([fsyncSetting], settings).fsync === 'always' ? 'synced' : 'unsynced',
+  },
   settings: [fsyncSetting],
   launch: {
     ports: [{ name: 'client', port: 6379, reachedBy: 'clients' }],

@@ -19,6 +19,8 @@ export interface ClientPool {
   begin(slot: number, dueNs: number): void;
   /** Writes a key before the round starts. */
   preload(slot: number, key: number): void;
+  /** Closes the connection of an idle client. Its next operation opens another. */
+  disconnect(slot: number): void;
   /** Times out overdue operations. */
   sweep(): void;
   /** Operation counts, excluding preload writes. */
@@ -97,6 +99,7 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
       slot.dueNs = -1;
       write(state, slot, tags.preload);
     },
+    disconnect: (index) => reconnect(state, state.slots[index] as Slot),
     sweep: () => sweep(state, clock.nowNs()),
     tally: state.tally,
     regions: state.slots.flatMap(({ index }) => getPlace(options, index)?.region ?? []),
@@ -240,9 +243,14 @@ function onFailure(state: PoolState, slot: Slot, loss: UnsuccessfulCompletion): 
   if (slot.tag !== tags.preload && loss.reason !== 'mismatch') state.tally.errors++;
   slot.failures++;
   // Fail over to the next node, as a cluster-aware client would.
-  slot.client.close();
-  slot.client = connect(state, slot.index, ++slot.target);
+  slot.target++;
+  reconnect(state, slot);
   free(state, slot, false);
+}
+
+function reconnect(state: PoolState, slot: Slot): void {
+  slot.client.close();
+  slot.client = connect(state, slot.index, slot.target);
 }
 
 function free(state: PoolState, slot: Slot, isOk: boolean): void {

@@ -1,7 +1,7 @@
 import type { ClientPool } from './client-pool.ts';
 
 export interface PreloadOptions {
-  readonly pool: Pick<ClientPool, 'preload'>;
+  readonly pool: Pick<ClientPool, 'preload' | 'disconnect'>;
   readonly slots: number;
   readonly thread: number;
   readonly threads: number;
@@ -22,7 +22,8 @@ const deadlineMs = 30_000;
 
 /**
  * Starts writing the initial value of each key before a benchmark round. An unsuccessful write is
- * retried.
+ * retried. A client without a further key disconnects: a server with a worker for each connection
+ * would otherwise never get to the clients that still wait, nor later to those of the round.
  */
 export function startPreload(options: PreloadOptions): Preload {
   const { pool, slots, thread, threads, keys, nowNs } = options;
@@ -42,7 +43,10 @@ export function startPreload(options: PreloadOptions): Preload {
       const key = next;
       next += threads;
       begin(slot, key);
-    } else if (inFlight.size === 0) resolve(undefined);
+      return;
+    }
+    pool.disconnect(slot);
+    if (inFlight.size === 0) resolve(undefined);
   };
   const retry = (slot: number, key: number): void => {
     if (!isOver) pool.preload(slot, key);
