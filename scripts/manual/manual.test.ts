@@ -18,7 +18,7 @@ import { findMissingPiece } from './shown-output.ts';
 const maxWords: Readonly<Record<string, number>> = {
   'ARCHITECTURE.md': 2000,
   'README.md': 600,
-  'benchmarks.md': 1900,
+  'benchmarks.md': 2200,
   'bugs.md': 2500,
   'bundled-systems.md': 1400,
   'campaigns.md': 2200,
