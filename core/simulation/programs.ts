@@ -2,7 +2,7 @@
 import type { NodeId } from '../cluster/node-id.ts';
 import type { Json } from '../json.ts';
 import type { TimedEvent } from '../run/timeline.ts';
-import type { ThreadStack } from './stacks.ts';
+import type { StackFrame, ThreadStack } from './stacks.ts';
 
 /** The programs of a cluster. */
 export interface SimulatedPrograms {
@@ -26,6 +26,27 @@ export interface SimulatedPrograms {
   listEvents(): readonly TimedEvent[];
   /** Counts the calls that a node makes on its data from now on. Only one watch can exist at a time. */
   watchStorage(node: NodeId, crash?: StorageCrash): StorageWatch;
+  /** Counts the locks, and the calls on files and sockets, that a node's threads reach from now on. It replaces any such watch. */
+  watchPoints(node: NodeId, hold?: PointHold): PointWatch;
+}
+
+/** Stops one thread for a while, just before a lock or a call. The others go on. */
+export interface PointHold {
+  /** Counted from 1. */
+  readonly atPoint: number;
+  readonly durationMs: number;
+  readonly onHold: (thread: HeldThread) => void;
+}
+
+export interface HeldThread {
+  /** `lock`, or the name of a system call. */
+  readonly point: string;
+  /** It must still be held. This may take seconds, and returns no frame if the stack is unknown. */
+  readStack(): readonly StackFrame[];
+}
+
+export interface PointWatch extends Disposable {
+  countPoints(): number;
 }
 
 /** A crash after which the node starts again at once. */

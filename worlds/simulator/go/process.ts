@@ -11,6 +11,7 @@ import { RegularFile } from '../linux/files/inodes.ts';
 import { Gaps } from '../linux/gaps.ts';
 import { GuestMemory } from '../linux/guest-memory.ts';
 import { type Program, type ProgramOptions, wakeUpNs } from '../linux/guest.ts';
+import { pointCalls } from '../linux/holds.ts';
 import type { Channel } from '../linux/launcher.ts';
 import { Message, type Request, blocked, maxEvents, stallPoints } from '../linux/protocol.ts';
 import { calmPoints, dumpSignal, refused, stallPointCall } from './protocol.ts';
@@ -129,6 +130,15 @@ export class GoProcess implements Program {
     return runtime.parseStacks(text).find(({ id }) => id !== '0')?.frames ?? [];
   }
 
+  /** A dump does not say which goroutine a thread is. But a blocked call is the only wait for I/O outside the poller. */
+  readHeldStack(): readonly StackFrame[] {
+    const [held, ...others] = this.dumpStacks().filter(
+      ({ state, frames }) =>
+        state === 'IO wait' && !frames.some(({ name }) => name.endsWith('runtime_pollWait')),
+    );
+    return others.length === 0 ? (held?.frames ?? []) : [];
+  }
+
   prepareDebugger(): Debugger {
     const { runtime, launcher } = this.#options;
     return runtime.prepareDebugger(allowDebugger(this.#context.memory), launcher.directory);
@@ -182,8 +192,8 @@ export class GoProcess implements Program {
   }
 
   #watchStallPoints(): void {
-    const { slowParts, memory } = this.#context;
-    const part = slowParts?.current;
+    const { slowParts, holds, memory } = this.#context;
+    const part = holds?.isWatching() === true ? 'lock' : slowParts?.current;
     const noPoints = slowParts?.isCalm === true ? calmPoints : 0;
     const kind = part === 'lock' || part === 'channel' ? stallPoints.indexOf(part) : noPoints;
     if (kind === this.#watched.kind || this.#watched.address === 0) return;
@@ -193,7 +203,11 @@ export class GoProcess implements Program {
 
   #holdAtPoint({ thread, args: [kind] }: Request): number {
     if (this.#continuations.delete(thread)) return 0;
-    const holdMs = this.#context.slowParts?.drawHoldMs(stallPoints[kind] ?? 'lock') ?? 0;
+    const { slowParts, holds } = this.#context;
+    const holdMs =
+      holds?.isWatching() === true
+        ? holds.visit('lock', thread)
+        : (slowParts?.drawHoldMs(stallPoints[kind] ?? 'lock') ?? 0);
     return holdMs === 0 ? 0 : this.#block(thread, { until: holdMs, resume: () => 0 });
   }
 
@@ -284,6 +298,9 @@ export class GoProcess implements Program {
     const name = getCallName(number);
     const continuation = this.#continuations.get(thread);
     if (continuation !== undefined) this.#continuations.delete(thread);
+    const isPoint = continuation === undefined && thread !== 0 && pointCalls.has(name);
+    const holdMs = isPoint ? (this.#context.holds?.visit(name, thread) ?? 0) : 0;
+    if (holdMs > 0) return this.#block(thread, { until: holdMs });
     this.#context.memory.call = request;
     let result = continuation?.resume?.() ?? makeCall(this.#context, name, args);
     // A caller that cannot be blocked takes no time.

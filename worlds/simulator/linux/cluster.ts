@@ -92,6 +92,8 @@ export async function startLinuxCluster(
       getClientLog: () => created.clientLog.getTail(),
       listEvents: () => created.recentEvents.list(),
       watchStorage: (node, crash) => inRequest.watch(node, crash),
+      watchPoints: (node, planned) =>
+        (machines.find(({ id }) => id === node) as LinuxMachine).holds.watch(planned),
       setExtraDelay: network.setExtraDelay,
       haveCommunicated: created.haveCommunicated,
     },

@@ -63,6 +63,8 @@ export interface Program {
   dumpStacks?(): readonly ThreadStack[];
   /** Returns the stack of the system call in progress, or no frame if there is none. It may end the program. */
   readCallStack?(): readonly StackFrame[];
+  /** Returns the stack of a thread that `Holds` holds, or no frame if that is unknown. */
+  readHeldStack?(thread: number): readonly StackFrame[];
   /** Lets a debugger attach between two turns. It stops the cluster whenever it stops the program. */
   prepareDebugger?(): Debugger;
   kill(): void;

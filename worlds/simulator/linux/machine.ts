@@ -38,6 +38,7 @@ import { type NodeEvent, describeEvent } from './node-event.ts';
 import { createDiskDelays } from './disk-delays.ts';
 import { waitForSlowStop } from './slow-stop.ts';
 import { StorageErrors } from './storage-errors.ts';
+import { Holds } from './holds.ts';
 import { SlowParts } from './slow-parts.ts';
 import { type IncarnationState, Incarnations, type ProcessEnd } from './incarnations.ts';
 import { Storage, type StorageSettings } from './storage.ts';
@@ -93,6 +94,7 @@ export class LinuxMachine
   readonly virtualNetwork: VirtualNetwork;
   readonly data: DataFiles;
   readonly slowParts: SlowParts;
+  readonly holds: Holds;
   hasMetStorageFault = false;
   /** Whether dtest is holding back the first starts of its peers, so that an exit is no crash. */
   isAlone = false;
@@ -119,6 +121,7 @@ export class LinuxMachine
     this.#options = options;
     this.#clock = createMachineClock(time, conditions.clocks, rng);
     this.slowParts = new SlowParts(time, rng.split('slow parts'));
+    this.holds = new Holds(time, (thread) => this.#process?.readHeldStack?.(thread) ?? []);
     this.#log = new NodeLog(time);
     this.#incarnations = new Incarnations(this.#log, () => time.nowNs() / 1e6);
     this.#storage = new Storage({
@@ -451,6 +454,7 @@ export class LinuxMachine
     const storage = this.#storage;
     return {
       slowParts,
+      holds: this.holds,
       hostname: this.id,
       host,
       rng,

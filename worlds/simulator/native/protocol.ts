@@ -43,6 +43,7 @@ export const ownRequests = [
   'stall',
   // One of `stallPoints`. The result is as for `stall`.
   'hold',
+  'point',
   // No reply. The data is the set of signals that are pending and blocked.
   'heldSignals',
   // No reply. A thread.
@@ -61,4 +62,14 @@ export const ownRequests = [
 
 export const maxCalls = 512;
 
-export const routeFlags = { inProcess: 1, deferred: 2, reads: 4, stalls: 8, hasPath: 16 } as const;
+/** Takes the place of the number of one of `stallPoints` while the guest must report every point of `Holds`. */
+export const everyPoint = 3;
+
+export const routeFlags = {
+  inProcess: 1,
+  deferred: 2,
+  reads: 4,
+  stalls: 8,
+  hasPath: 16,
+  isPoint: 32,
+} as const;

@@ -1,6 +1,7 @@
 // How the guest treats each system call: whether it answers the call itself, and what it sends to the kernel otherwise.
 import { epollEventBytes } from '../linux/abi.ts';
 import { getCallName } from '../linux/calls/numbers.ts';
+import { pointCalls } from '../linux/holds.ts';
 import { processor } from './processors.ts';
 import { maxCalls, routeFlags } from './protocol.ts';
 
@@ -31,6 +32,7 @@ const routed: Readonly<Record<keyof typeof routeFlags, readonly string[]>> = {
     ...processor.renameAndUnlink,
   ],
   hasPath: [...withFirstPath, ...withSecondPath],
+  isPoint: [...pointCalls],
 };
 
 /** The memory that the guest sends along with a call. Arguments are counted from 1, and 0 is none. */

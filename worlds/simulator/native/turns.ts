@@ -17,7 +17,7 @@ import {
 import { encodeSignal } from '../linux/processes/signals.ts';
 import type { Outcome, PendingCall, Process } from '../linux/processes/state.ts';
 import { getImage } from './loader/image.ts';
-import { ownRequests } from './protocol.ts';
+import { everyPoint, maxCalls, ownRequests } from './protocol.ts';
 import { describeSpin } from './spin-report.ts';
 import type { Stalls } from './stalls.ts';
 
@@ -97,11 +97,12 @@ export class Turns {
   }
 
   #reply(process: Process, result: number): void {
-    const { descriptors, results, signals, slowParts } = process;
+    const { descriptors, results, signals, slowParts, holds } = process;
     const image = getImage(process);
     const { message } = image;
     const part = slowParts?.current;
-    image.setSlowPoint(part === 'lock' || part === 'channel' ? stallPoints.indexOf(part) : 0);
+    const slowPoint = part === 'lock' || part === 'channel' ? stallPoints.indexOf(part) : 0;
+    image.setSlowPoint(holds?.isWatching() === true ? everyPoint : slowPoint);
     if (results.size > 0) {
       for (const [thread, value] of results) message.add('resume', thread, value);
       results.clear();
@@ -158,6 +159,10 @@ export class Turns {
       }
       case 'hold':
         return Math.ceil(1e6 * (process.slowParts?.drawHoldMs(stallPoints[first] ?? 'lock') ?? 0));
+      case 'point': {
+        const point = first < maxCalls ? getCallName(first) : 'lock';
+        return Math.ceil(1e6 * (process.holds?.visit(point, second) ?? 0));
+      }
       case 'heldSignals':
         setHeldSignals(process, data.readBigUInt64LE());
         break;

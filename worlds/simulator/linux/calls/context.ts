@@ -12,6 +12,7 @@ import type { IpHost } from '../network/ip.ts';
 import type { UnixNames } from '../network/unix.ts';
 import type { NodeEvent } from '../node-event.ts';
 import type { Arguments } from '../protocol.ts';
+import type { Holds } from '../holds.ts';
 import type { SlowParts } from '../slow-parts.ts';
 
 /** What a machine gives the system calls of a process. */
@@ -23,6 +24,8 @@ export interface MachineContext {
   readonly rng: Rng;
   /** Absent on the machine of the clients. */
   readonly slowParts?: SlowParts;
+  /** Absent on the machine of the clients. */
+  readonly holds?: Holds;
   readonly drawSyncMs: () => number;
   /** Returns how long a thread stalls after a change of a file. It is usually 0. */
   readonly drawStallMs: (change: string) => number;

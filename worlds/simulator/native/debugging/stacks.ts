@@ -57,10 +57,13 @@ export function readStacks(guest: Process, project: string): ThreadStack[] {
   });
 }
 
-/** Returns the stack of the system call that the kernel is answering. It is empty without GDB. */
-export function readCallStack(guest: Process, project: string): StackFrame[] {
+/** Returns the stack of a thread that is in a system call. It is empty without GDB. */
+export function readCallStack(
+  guest: Process,
+  caller: number | undefined,
+  project: string,
+): StackFrame[] {
   const image = getImage(guest);
-  const caller = guest.memory.call?.thread;
   const thread = listThreads(image).find(({ id }) => id === caller);
   if (thread === undefined) return [];
   const [trace = ''] = runBacktraces(image, [[thread.selection]]);

@@ -153,12 +153,17 @@ long make_call(const Call *call) {
     stall_at_site(call->args[0].value);
     return 0;
   case CALL_HOLD:
-    hold_at_slow_point();
+    if (slow_point == POINT_EVERY) {
+      report_point(call);
+    } else {
+      hold_at_slow_point();
+    }
     return 0;
   default:
     break;
   }
   const Route route = get_route(call);
+  if (slow_point == POINT_EVERY && (route.flags & ROUTE_IS_POINT)) report_point(call);
   if (route.flags & ROUTE_STALLS) stall_before_call(call);
   const long result = use_preloaded_file(call);
   if (result != UNANSWERED) return result;

@@ -208,6 +208,7 @@ extern LockFunction *const lock_hooks[LOCK_FUNCTIONS];
 extern LockFunction *lock_functions[LOCK_FUNCTIONS];
 extern uint8_t slow_point;
 void hold_at_slow_point(void);
+void report_point(const Call *call);
 void stall_at_site(long site);
 void stall_before_call(const Call *call);
 

@@ -27,6 +27,7 @@ typedef enum {
   OWN_INTERRUPT,
   OWN_STALL,
   OWN_HOLD,
+  OWN_POINT,
   OWN_HELD_SIGNALS,
   OWN_THREAD_EXIT,
   OWN_IGNORES_CHILDREN,
@@ -78,7 +79,8 @@ enum {
   ROUTE_DEFERRED = 2,
   ROUTE_READS = 4,
   ROUTE_STALLS = 8,
-  ROUTE_HAS_PATH = 16
+  ROUTE_HAS_PATH = 16,
+  ROUTE_IS_POINT = 32
 };
 
 // How the guest treats one system call. Arguments are counted from 1, and 0 is none.
@@ -104,7 +106,7 @@ typedef struct {
   Route routes[MAX_CALLS];
 } Setup;
 
-// `stallPoints` in ../../linux/protocol.ts.
-enum { POINT_LOCK = 1, POINT_CHANNEL };
+// `stallPoints` in ../../linux/protocol.ts, and `everyPoint` in ../protocol.ts.
+enum { POINT_LOCK = 1, POINT_CHANNEL, POINT_EVERY };
 
 typedef int LockFunction(void *lock);

@@ -18,6 +18,13 @@ void hold_at_slow_point(void) {
   stall(ask_own(OWN_HOLD, slow_point));
 }
 
+// Lets the host count a lock or a call, and hold the thread before it. See ../../linux/holds.ts.
+void report_point(const Call *call) {
+  const Request request = {.op = OP_OWN, .args = {OWN_POINT, call->number, current->id}};
+  const long hold_ns = ask(request, NULL);
+  if (hold_ns > 0) stall(hold_ns);
+}
+
 // Returns whether the host wants to hear of this visit.
 static bool count_visit(long site) {
   return setup.steps_per_yield > 0 && threads_end > threads + 1 && visits_to_skip[site]-- <= 0;
@@ -48,7 +55,7 @@ void stall_before_call(const Call *call) {
 static int take_lock(int function, void *lock, const void *caller) {
   static unsigned long locks;
   const long site = (long)caller % SITES;
-  if (slow_point == POINT_LOCK) enter_trap(CALL_HOLD, 0);
+  if (slow_point == POINT_LOCK || slow_point == POINT_EVERY) enter_trap(CALL_HOLD, 0);
   if (count_visit(site)) {
     enter_trap(CALL_STALL, site);
   } else if (++locks % LOCKS_PER_SLICE == 0) {
