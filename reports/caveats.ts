@@ -40,7 +40,9 @@ export function listCaveats(run: Run): string[] {
   }
   const lacksBaseline =
     run.plan.systemFile !== undefined && findPart(run, 'baseline') === undefined;
-  if (lacksBaseline && faults.length === 0) {
+  // The control runs of a reproduction have done the job of a baseline.
+  const isReproduced = run.results.causes?.some(({ reproduction }) => reproduction !== undefined);
+  if (lacksBaseline && faults.length === 0 && isReproduced !== true) {
     return [
       'The violation occurred before any fault, and this run had no baseline. A wrong client or a cluster that never formed would look the same: check both with dtest try.',
     ];

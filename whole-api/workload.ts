@@ -7,7 +7,7 @@ import { planner } from './plan.ts';
 import { trial } from './trial.ts';
 
 const name = 'api';
-const summary = 'a restart, a replica or a crash does not change what the service answers';
+const summary = 'a restart, a replica, a crash or a race does not change what the service answers';
 
 export const api: ProceduralWorkload = {
   name,

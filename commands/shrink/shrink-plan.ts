@@ -166,7 +166,8 @@ async function finishRun(found: Run, added: Run['facts']): Promise<RunResult> {
 
 /** Formats the size of a plan: `12 operations, 2 faults, 3 nodes`. */
 function formatPlanSize({ operations, script, timeMs, faults, nodes }: Plan): string {
-  const listed = operations ?? (script && listWrites(script.steps));
+  const raced = [...(script?.race?.prefix ?? []), ...(script?.race?.pair ?? [])];
+  const listed = operations ?? (script && listWrites([...script.steps, ...raced]));
   const length = listed ? plural(listed.length, 'operation') : duration(timeMs);
   return [length, plural(faults.length, 'fault'), plural(nodes, 'node')].join(', ');
 }

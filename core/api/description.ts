@@ -1,6 +1,6 @@
 // What a system's `api` tells about a service, whichever format described it.
 import type { Node } from '../cluster/cluster.ts';
-import type { Json } from '../json.ts';
+import { type Json, isObject } from '../json.ts';
 import type { Clock } from '../time/clock.ts';
 
 /** The operations by which a history records requests to an `api`. Their values have the requests. */
@@ -37,6 +37,8 @@ export interface Leaf {
   readonly kind: 'leaf';
   /** A `name` identifies an object, as in a URL. A `word` may also be a symbol of a command language. */
   readonly type: 'name' | 'string' | 'word' | 'integer' | 'number' | 'boolean';
+  /** Whether it is the value of `If-Match`, which the `ETag` of its object gives. */
+  readonly isEntityTag?: boolean;
   /** They are tried before the values of the pool. */
   readonly examples?: readonly Json[];
   /** How a value of the pool is written. Default: as it is. */
@@ -88,12 +90,21 @@ export interface ApiRequest {
   readonly args: Json;
 }
 
+/** Returns the placeholders that name the object of a request over HTTP. */
+export function getParams({
+  args,
+}: Pick<ApiRequest, 'args'>): Readonly<Record<string, Json | undefined>> {
+  return isObject(args) && isObject(args.params) ? args.params : {};
+}
+
 export interface ApiAnswer {
   /** As in HTTP, or 0 if no response arrived. The body is then the error. */
   readonly status: number;
   readonly body: Json;
   /** The last segment of the `Location` header. */
   readonly createdId?: string;
+  /** `etag`, and the headers that are named like identifiers. Later requests may use them, but they are not compared. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** Status 303 points to the result of a request that has succeeded (RFC 9110, 15.4.4). */
@@ -121,6 +132,8 @@ export interface ApiConnectOptions {
 export interface ApiDriver {
   /** The fields that the user has declared to differ by design, each as `FIELD` or `OPERATION FIELD`. */
   readonly ignored: readonly string[];
+  /** The outcomes of races that the user has declared intended, each as `[A, B]` or `[A, B] OUTCOME`. */
+  readonly accepted: readonly string[];
   /** Present if a node serves the description. No other request can be sent before `describe` has asked for it. */
   readonly descriptionRequest?: ApiRequest;
   /** Asks the node only if the service describes itself. */

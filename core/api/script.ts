@@ -61,6 +61,36 @@ export interface CrashStep {
   readonly reads: readonly ScriptedRequest[];
 }
 
+/** Stands for a name that ends differently in each execution of a race, which thus has objects of its own. */
+export type FreshName = Readonly<Record<'$fresh', string>>;
+
+/** Its arguments may also contain fresh names. */
+export type RaceRequest = WriteStep | LookupStep;
+
+/** Two requests, A and B, whose outcome at once must be that of one of their serial orders. */
+export interface Race {
+  /** The requests that create their objects. */
+  readonly prefix: readonly RaceRequest[];
+  readonly pair: readonly [RaceRequest, RaceRequest];
+  /** They follow the pair, and show its effects. */
+  readonly reads: readonly RaceRequest[];
+  /** The name of the harm that it has done, and how that came about. Other schedules are tried too. */
+  readonly rule?: string | undefined;
+  readonly schedule?: RaceSchedule | undefined;
+  /** Whether a single harmful outcome is enough, without any control. */
+  readonly isBrief?: boolean;
+}
+
+/** How the two requests of a race overlap. */
+export interface RaceSchedule {
+  /** The position in the pair of the request that is sent first. */
+  readonly first: 0 | 1;
+  /** In the simulator, the lock or the call at which it is held while the other one runs, counted from 1. */
+  readonly holdAt?: number;
+  /** Otherwise, how much later the other one is sent. Default: 0. */
+  readonly delayMs?: number;
+}
+
 /** What differs without any data: whole operations, and fields that several operations share. */
 export interface ProcessState {
   readonly operations: readonly string[];
@@ -71,6 +101,8 @@ export type Survey = Readonly<Record<'restart' | 'replica', ProcessState>>;
 
 export interface ApiScript {
   readonly steps: readonly Step[];
+  /** It follows the steps. */
+  readonly race?: Race | undefined;
   /** The result of an earlier survey. Default: nothing differs. */
   readonly survey?: Survey | undefined;
   /** Reads that show whether a node serves. Default: those of the survey. */

@@ -5,7 +5,11 @@ import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { withScript } from '../../runner/shrink/plan-parts.ts';
 import type { JudgeContext } from '../../runner/procedure.ts';
-import { type Transcript, getCompleteTranscript } from '../observations/transcript.ts';
+import {
+  type ApiExecution,
+  type Transcript,
+  getCompleteTranscript,
+} from '../observations/transcript.ts';
 
 export interface ControlOptions extends Pick<ApiScript, 'settleMs'> {
   /** Is added to the run's seed. In the simulator, equal seeds and steps give equal answers. Default: 0. */
@@ -51,17 +55,21 @@ export class Controls {
   /** Resolves with undefined unless all steps were performed. */
   async run(steps: readonly Step[], options: ControlOptions = {}): Promise<Transcript | undefined> {
     const { seedOffset = 0, settleMs } = options;
-    const { plan: original, repeat, signal } = this.#context;
-    const seeded = { ...original, seed: original.seed + seedOffset };
     // A survey finds its own probes, so that the run begins exactly as the first one did.
     const script = steps.some((step) => step.kind === 'survey' && step.reads.length > 0)
       ? { steps }
       : this.toScript(steps);
-    const plan = withScript(seeded, { ...script, settleMs });
+    return (await this.execute({ ...script, settleMs }, seedOffset))?.transcript;
+  }
+
+  /** The same for a whole script. */
+  async execute(script: ApiScript, seedOffset = 0): Promise<ApiExecution | undefined> {
+    const { plan, repeat, signal } = this.#context;
     try {
       signal?.throwIfAborted();
-      const transcript = getCompleteTranscript(await repeat(plan));
-      if (typeof transcript !== 'string') return transcript;
+      const execution = await repeat(withScript({ ...plan, seed: plan.seed + seedOffset }, script));
+      const transcript = getCompleteTranscript(execution);
+      if (typeof transcript !== 'string') return execution as ApiExecution;
       this.problem = transcript;
     } catch (error) {
       this.problem = messageOf(error).split('\n')[0];

@@ -26,6 +26,7 @@ export function countWrites(transcript: Transcript): Readonly<Record<'sent' | 'a
 export function listOperationEntries(
   { operations, omitted }: ApiDescription,
   transcript: Transcript,
+  raced: ReadonlySet<string> = new Set(),
 ): RecordEntry[] {
   const { steps, compared, survey } = transcript;
   const reads = selectAccepted(listReads(transcript), transcript);
@@ -33,7 +34,7 @@ export function listOperationEntries(
     ...selectAccepted(listWrites(steps), transcript),
     ...reads.filter(({ id }) => compared.has(id)),
   ];
-  const names = new Set(counted.map(({ operation }) => operation));
+  const names = new Set(counted.map(({ operation }) => operation)).union(raced);
   const entry = { kind: 'request', isRequired: false } as const;
   return [
     ...operations.map(({ name }): RecordEntry => {

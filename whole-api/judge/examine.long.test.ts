@@ -27,7 +27,10 @@ async function findFailure(bug: string, nemesis: string) {
 
 describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simulator', () => {
   it.for(['default', 'ambush:power'])('passes a correct service with noise: %s', async (faults) => {
-    const { run: saved } = await simulate(defineTickets(['none']), faults);
+    const { run: saved } = await simulate(
+      defineTickets(['none'], faults === 'default' ? { accept: [] } : {}),
+      faults,
+    );
     expect(saved.results).toMatchObject({ valid: 'valid' });
   });
 

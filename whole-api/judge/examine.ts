@@ -25,6 +25,14 @@ import {
   type Transcript,
   hasTranscript,
 } from '../observations/transcript.ts';
+import {
+  doubtStopped,
+  examineSearch,
+  judgeRepetition,
+  listRaceEntries,
+  summarizeSearch,
+} from '../races/examine.ts';
+import { type RaceRecord, type RaceSearch, getRaces } from '../races/record.ts';
 import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 
 interface ApiExamination {
@@ -45,9 +53,17 @@ export async function judge(execution: Execution, context: JudgeContext): Promis
 }
 
 async function examineExecution(
-  { transcript, scope, cutShort, facts: { checksum } }: ApiExecution,
+  execution: ApiExecution,
   context: JudgeContext,
 ): Promise<ApiExamination> {
+  const {
+    transcript,
+    scope,
+    cutShort,
+    facts: { checksum },
+  } = execution;
+  const races = getRaces(execution);
+  const search = races?.kind === 'search' ? races : undefined;
   const { plan, signal } = context;
   const key = JSON.stringify([plan, checksum]);
   const known = latestFailures.get(key);
@@ -55,10 +71,11 @@ async function examineExecution(
   const controls = new Controls(context, transcript);
   const { verdict, record } =
     cutShort === null
-      ? await examine(transcript, controls, scope)
-      : { verdict: summarizeUnfinished(transcript, cutShort), record: [] };
-  const operations = scope === undefined ? [] : listOperationEntries(scope, transcript);
-  const examination = { verdict, record: [...operations, ...record] };
+      ? await examineAll(transcript, controls, { scope, races })
+      : { verdict: summarizeUnfinished(transcript, search, cutShort), record: [] };
+  const operations =
+    scope === undefined ? [] : listOperationEntries(scope, transcript, search?.operations);
+  const examination = { verdict, record: [...operations, ...record, ...listRaceEntries(races)] };
   if (verdict.valid === 'invalid' && checksum !== undefined && signal?.aborted !== true) {
     if (latestFailures.size >= maxKeptFailures) latestFailures.clear();
     latestFailures.set(key, examination);
@@ -66,10 +83,27 @@ async function examineExecution(
   return examination;
 }
 
-async function examine(
+/** A run races only if its faults have changed no read. A confirmed race needs no twin. */
+async function examineAll(
+  transcript: Transcript,
+  controls: Controls,
+  { scope, races }: { readonly scope: Scope | undefined; readonly races: RaceRecord | undefined },
+): Promise<ApiExamination> {
+  if (races === undefined || races.kind === 'skipped')
+    return examineFaults(transcript, controls, scope);
+  if (races.kind !== 'search') return { verdict: judgeRepetition(races, controls), record: [] };
+  const ofRaces = await examineSearch(races, controls);
+  if (ofRaces?.valid === 'invalid') return { verdict: ofRaces, record: [] };
+  controls.problem = undefined;
+  const { verdict, record } = await examineFaults(transcript, controls, scope, races);
+  return { verdict: verdict.valid === 'invalid' ? verdict : (ofRaces ?? verdict), record };
+}
+
+async function examineFaults(
   transcript: Transcript,
   controls: Controls,
   scope: Scope | undefined,
+  search?: RaceSearch,
 ): Promise<ApiExamination> {
   const { steps, problem, outage } = transcript;
   const isGenerated = scope !== undefined;
@@ -107,7 +141,10 @@ async function examine(
     const summary = `${subject} could not be compared${why}`;
     return { verdict: { checker, valid: 'unknown', summary }, record };
   }
-  return { verdict: mentionTransient(summarizePass(transcript, scope), transcript), record };
+  return {
+    verdict: mentionTransient(summarizePass(transcript, scope, search), transcript),
+    record,
+  };
 }
 
 function mentionTransient(verdict: Verdict, { transient: [seen] }: Transcript): Verdict {
@@ -117,7 +154,13 @@ function mentionTransient(verdict: Verdict, { transient: [seen] }: Transcript): 
 }
 
 /** A run that has ended early gets no control runs, which would delay its end by minutes. */
-function summarizeUnfinished({ differences: [seen] }: Transcript, cutShort: string): Verdict {
+function summarizeUnfinished(
+  { differences: [seen] }: Transcript,
+  search: RaceSearch | undefined,
+  cutShort: string,
+): Verdict {
+  const [suspicion] = search?.suspicions ?? [];
+  if (suspicion !== undefined) return doubtStopped(suspicion);
   if (seen === undefined) return { checker, valid: 'unknown', summary: `the run ${cutShort}` };
   const { read, field } = seen;
   return createDoubt(
@@ -138,7 +181,11 @@ function createDoubt(
   };
 }
 
-function summarizePass(transcript: Transcript, scope: Scope | undefined): Verdict {
+function summarizePass(
+  transcript: Transcript,
+  scope: Scope | undefined,
+  search: RaceSearch | undefined,
+): Verdict {
   const isGenerated = scope !== undefined;
   const { sent, accepted } = countWrites(transcript);
   const { compared, problem } = transcript;
@@ -149,24 +196,28 @@ function summarizePass(transcript: Transcript, scope: Scope | undefined): Verdic
     summary: problem ?? summary,
     details: { ...details, reservations: [summary] },
   });
-  const gap = scope && findGap(scope, transcript);
+  const gap = scope && findGap(scope, transcript, search?.operations);
   if (gap?.isByChance === false && problem === undefined)
     return { checker, valid: 'unknown', summary: gap.summary, details };
   if (accepted === 0)
     return lack(`none of ${plural(sent, 'write')} was accepted; dtest try shows why`);
   if (!isGenerated && !hasReachedEnd(transcript))
     return lack('the last of the saved requests could not be sent or compared');
-  if (isGenerated && compared.size === 0)
-    return lack('no read was compared across a fault or on a replica');
-  if (isGenerated && !hasSeenWrite(transcript))
+  // Without faults and replicas, as with `inMemory`, the races are the whole test.
+  const hasOnlyRaces = compared.size === 0 && (search?.observedPairs ?? 0) > 0;
+  if (isGenerated && compared.size === 0 && !hasOnlyRaces)
+    return lack('no read was compared across a fault, on a replica or after a race');
+  if (isGenerated && !hasOnlyRaces && !hasSeenWrite(transcript))
     return lack('no accepted write changed a compared read; list reads by POST in `api.reads`');
   if (gap !== undefined) return lack(gap.summary);
   const operations = scope?.operations.filter(({ isRead }) => !isRead);
+  const names = listAcceptedOperations(transcript).union(search?.operations ?? new Set());
   const share =
     operations === undefined
       ? `${count(accepted)} of ${plural(sent, 'write')} were accepted`
-      : `${count(listAcceptedOperations(transcript).size)} of ${plural(operations.length, 'write operation')} were accepted, in ${plural(accepted, 'request')}`;
-  const summary = `${plural(compared.size, 'read')} kept their answers; ${share}`;
+      : `${count(operations.filter(({ name }) => names.has(name)).length)} of ${plural(operations.length, 'write operation')} were accepted, in ${plural(accepted + (search?.acceptedWrites ?? 0), 'request')}`;
+  const ofFaults = hasOnlyRaces ? undefined : `${plural(compared.size, 'read')} kept their answers`;
+  const summary = [ofFaults, search && summarizeSearch(search), share].filter(Boolean).join('; ');
   return { checker, valid: 'valid', summary, details };
 }
 

@@ -52,14 +52,16 @@ interface ShownWrite {
   readonly result: string;
 }
 
+type Narrated = Pick<Transcript, 'steps' | 'exchanges' | 'faults'>;
+
 /** Describes the control run that has shown a difference with the fewest steps. */
 export class Narrator {
-  readonly #transcript: Transcript;
+  readonly #transcript: Narrated;
   /** The names of generated identifiers. */
   readonly #names = new Map<string, { readonly name: string; readonly id: number }>();
 
   /** `shown` has the requests that are mentioned besides the writes. */
-  constructor(transcript: Transcript, shown: readonly ScriptedRequest[]) {
+  constructor(transcript: Narrated, shown: readonly ScriptedRequest[]) {
     this.#transcript = transcript;
     const references = [...listWrites(transcript.steps), ...shown].flatMap(({ args }) =>
       listReferences(args),
@@ -111,15 +113,19 @@ export class Narrator {
     return `# ${when}: ${status} ${this.#abbreviate(JSON.stringify(body), maxAnswerLength)}`;
   }
 
+  /** Lists the names of the identifiers that a request has returned, with commas. */
+  listCreated(requestId: number): string {
+    const created = [...this.#names.values()].filter(({ id }) => id === requestId);
+    return created.map(({ name }) => name).join(', ');
+  }
+
   /** Lists the writes with what they have created, and phrases for the faults and the long pauses. */
   #listEvents(): (ShownWrite | string)[] {
     const { steps, faults, exchanges } = this.#transcript;
     return steps.flatMap((step): ShownWrite | string | (ShownWrite | string)[] => {
       if (step.kind === 'write' || step.kind === 'lookup') {
-        const created = [...this.#names.values()].filter(({ id }) => id === step.id);
-        const names = created.map(({ name }) => name).join(', ');
         const isRefused = !isAccepted(exchanges.get(step.id)?.answers[0]);
-        return { request: step, result: isRefused ? 'refused' : names };
+        return { request: step, result: isRefused ? 'refused' : this.listCreated(step.id) };
       }
       if (step.kind === 'pause')
         return step.durationMs < minShownPauseMs

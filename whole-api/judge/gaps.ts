@@ -18,9 +18,14 @@ const minErrors = 5;
 /** The statuses with which a router says that it lacks a path or a method. */
 const missingStatuses = [404, 405];
 
-/** Returns the most telling gap, if there is one. */
-export function findGap(scope: Scope, transcript: Exchanges): Gap | undefined {
+/** Returns the most telling gap, if there is one. `raced` has the operations that the run's races have had accepted. */
+export function findGap(
+  scope: Scope,
+  transcript: Exchanges,
+  raced: ReadonlySet<string> = new Set(),
+): Gap | undefined {
   const statuses = listStatuses(transcript);
+  for (const name of raced) statuses.getOrInsert(name, []).push(200);
   const getStatuses = ({ name }: ApiOperation): readonly number[] => statuses.get(name) ?? [];
   const sent = scope.operations.filter(({ name }) => statuses.has(name));
   const gaps = [
@@ -30,7 +35,9 @@ export function findGap(scope: Scope, transcript: Exchanges): Gap | undefined {
       .flatMap((group) => describeMissingGroup(group, scope) ?? []),
   ];
   return (
-    gaps.find(({ isByChance }) => !isByChance) ?? gaps[0] ?? findMissedWrites(scope, transcript)
+    gaps.find(({ isByChance }) => !isByChance) ??
+    gaps[0] ??
+    findMissedWrites(scope, listAcceptedOperations(transcript).union(raced))
   );
 }
 
@@ -78,8 +85,7 @@ function describeMissingGroup(
   };
 }
 
-function findMissedWrites({ focus }: Scope, transcript: Exchanges): Gap | undefined {
-  const accepted = listAcceptedOperations(transcript);
+function findMissedWrites({ focus }: Scope, accepted: ReadonlySet<string>): Gap | undefined {
   const missed = focus.filter((name) => !accepted.has(name));
   if (2 * missed.length <= focus.length) return undefined;
   return {

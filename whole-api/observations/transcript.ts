@@ -106,7 +106,7 @@ export function listReferences(args: Json | undefined): Reference[] {
 /** Returns the part of an answer that a reference names, if that is a single value. */
 export function followReference(
   { $from: [id, ...path] }: Reference,
-  exchanges: Transcript['exchanges'],
+  exchanges: ReadonlyMap<number, Pick<Exchange, 'answers'>>,
 ): string | number | undefined {
   let part: unknown = exchanges.get(id)?.answers[0];
   for (const key of path) {

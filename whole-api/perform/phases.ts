@@ -3,6 +3,8 @@
 import { collectExecution } from '../../runner/execution.ts';
 import { finishPhase, inapplicable, unfinished } from '../../runner/phases/outcomes.ts';
 import { type Recording, finishRecording } from '../../runner/phases/recording.ts';
+import { performRace, searchRaces } from '../races/perform.ts';
+import type { RaceRecord, RacedExecution } from '../races/record.ts';
 import { Rounds } from './rounds.ts';
 import { Sequence } from './sequence.ts';
 import { ClusterFailure } from './step-faults.ts';
@@ -12,7 +14,7 @@ import type { ApiExecution, Scope } from '../observations/transcript.ts';
 export async function perform(
   run: Recording,
   purpose: 'test' | 'trial' = 'test',
-): Promise<ApiExecution> {
+): Promise<ApiExecution & RacedExecution> {
   const { test, cluster, recorder, observer, meter, earlyStop } = run;
   const { api: driver } = test.system.driver;
   if (driver === undefined) throw new Error(`expected ${test.system.name} to have an \`api\``);
@@ -26,6 +28,7 @@ export async function perform(
   using sequence = new Sequence(run, driver);
   const { script } = test.plan;
   let scope: Scope | undefined;
+  let races: RaceRecord | undefined;
   let problem: string | undefined;
   try {
     if (script === undefined) {
@@ -38,12 +41,16 @@ export async function perform(
       );
       scope = { ...description, focus: rounds.listFocus() };
       await (purpose === 'trial' ? rounds.tryEachWrite() : rounds.perform());
+      if (purpose === 'test' && !earlyStop.signal.aborted)
+        races = await searchRaces({ run, driver, sequence }, rounds.source, description.operations);
     }
     if (script !== undefined && driver.descriptionRequest !== undefined) await sequence.describe();
     if (script !== undefined) await sequence.waitUntilServing();
     for (const step of script?.steps ?? []) {
       if (!earlyStop.signal.aborted) await sequence.perform(step);
     }
+    if (script?.race !== undefined)
+      races = await performRace({ run, driver, sequence }, script.race);
   } catch (error) {
     if (!(error instanceof ClusterFailure)) throw error;
     problem = error.message;
@@ -61,5 +68,6 @@ export async function perform(
     ...collectExecution(run, { main, aftermath, catchUp: inapplicable, measurements, finalChecks }),
     transcript: sequence.getTranscript(problem),
     scope,
+    races,
   };
 }

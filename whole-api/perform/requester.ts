@@ -1,4 +1,4 @@
-// Sends the requests of the workload `api`, one at a time, and records them.
+// Sends the requests of the workload `api`, one at a time, and records them. A race has two such clients.
 import {
   type ApiAnswer,
   type ApiConnection,
@@ -26,19 +26,34 @@ export class Requester implements Disposable {
   readonly #run: RunContext;
   readonly #driver: ApiDriver;
   readonly #connections = new Map<Node, ApiConnection>();
+  readonly #timeoutMs: number;
+  /** The number of processes that the history has, from all clients. */
+  readonly #processes: { count: number };
   /** After an indeterminate request, the client continues as a new process. */
-  #process = 0;
+  #process: number;
 
-  constructor(run: RunContext, driver: ApiDriver) {
+  constructor(
+    run: RunContext,
+    driver: ApiDriver,
+    { timeoutMs = run.test.plan.timeoutMs, processes = { count: 0 } } = {},
+  ) {
     this.#run = run;
     this.#driver = driver;
+    this.#timeoutMs = timeoutMs;
+    this.#processes = processes;
+    this.#process = processes.count++;
+  }
+
+  /** Returns a further client, with connections of its own. */
+  fork(timeoutMs: number): Requester {
+    return new Requester(this.#run, this.#driver, { timeoutMs, processes: this.#processes });
   }
 
   connect(node: Node): ApiConnection {
-    const { clock, plan } = this.#run.test;
+    const { clock } = this.#run.test;
     const connection =
       this.#connections.get(node) ??
-      this.#driver.connect(node, { clock, timeoutMs: plan.timeoutMs });
+      this.#driver.connect(node, { clock, timeoutMs: this.#timeoutMs });
     this.#connections.set(node, connection);
     return connection;
   }
@@ -59,7 +74,7 @@ export class Requester implements Disposable {
     const answer = await this.connect(node).send(resolved);
     const outcome = toOutcome(answer, kind);
     recorder.completion(call, outcome);
-    if (outcome.phase === 'info') this.#process++;
+    if (outcome.phase === 'info') this.#process = this.#processes.count++;
     return answer;
   }
 

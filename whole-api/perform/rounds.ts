@@ -42,10 +42,10 @@ interface Aim {
 }
 
 export class Rounds {
+  readonly source: RequestSource;
   readonly #run: RunContext;
   readonly #sequence: Sequence;
   readonly #rng: Rng;
-  readonly #source: RequestSource;
   #nextId = 1;
   #writes = 0;
 
@@ -60,7 +60,7 @@ export class Rounds {
     this.#rng = rngOf(run.test.plan.seed, 'api');
     // A crash chooses among the operations that it has seen.
     const isEven = run.test.plan.faults.some(isCrash);
-    this.#source = new RequestSource(operations, this.#rng.split('requests'), {
+    this.source = new RequestSource(operations, this.#rng.split('requests'), {
       isEven,
       turn,
       lookUp: async (request) => {
@@ -72,7 +72,7 @@ export class Rounds {
   }
 
   listFocus(): string[] {
-    return this.#source.listFocus();
+    return this.source.listFocus();
   }
 
   async perform(): Promise<void> {
@@ -81,7 +81,7 @@ export class Rounds {
     // Only the writer is compared across a restart.
     const aim = restart?.variant === 'one' && { nodes: [this.#sequence.getWriter().id] };
     const fault = restart && { ...restart, ...aim };
-    const reads = await this.#source.listFirstReads();
+    const reads = await this.source.listFirstReads();
     await this.#sequence.perform({
       kind: 'survey',
       id: this.#nextId++,
@@ -100,12 +100,12 @@ export class Rounds {
   async tryEachWrite(): Promise<void> {
     const { recorder } = this.#run;
     const endNs = recorder.nowNs() + maxTrialMs * 1e6;
-    await this.#source.listFirstReads();
+    await this.source.listFirstReads();
     for (const maxRetries of retriesOfTrial) {
       for (const operation of this.#listNextWrites()) {
-        const isDone = this.#source.listMissed().length === 0 || recorder.nowNs() > endNs;
+        const isDone = this.source.listMissed().length === 0 || recorder.nowNs() > endNs;
         if (isDone || !this.#mayWrite()) return;
-        await this.#source.write(this.#write, operation, maxRetries);
+        await this.source.write(this.#write, operation, maxRetries);
       }
     }
   }
@@ -118,7 +118,7 @@ export class Rounds {
     const virtualMs = this.#rng.float() < share ? longPauseMs : quietMs.virtual;
     const durationMs = hasVirtualTime ? virtualMs : quietMs.real;
     if (durationMs === longPauseMs && this.#mayWrite())
-      await this.#source.writeLargeNumbers(this.#write);
+      await this.source.writeLargeNumbers(this.#write);
     if (fault?.kind === 'power') await this.#writeUntilUnsynced();
     await this.#sequence.perform({ kind: 'pause', id: this.#nextId++, durationMs });
     const reads = await this.#findReads();
@@ -182,7 +182,7 @@ export class Rounds {
   async #tryCrash(fault: ScriptedFault, { at, isTarget }: Aim): Promise<boolean> {
     if (this.#run.earlyStop.signal.aborted) return false;
     let crashed: { readonly id: number; readonly write: ScriptedRequest } | undefined;
-    await this.#source.write(async (request) => {
+    await this.source.write(async (request) => {
       if (crashed === undefined && !isTarget(request.operation)) return this.#write(request);
       const write = { ...request, id: this.#nextId++ };
       if (crashed !== undefined) return { id: write.id, answer: unsent };
@@ -199,7 +199,7 @@ export class Rounds {
   }
 
   async #writeSome(send: Send, isDone = () => false): Promise<void> {
-    const scale = Math.max(1, this.#source.countFocused() / 8);
+    const scale = Math.max(1, this.source.countFocused() / 8);
     let left = Math.ceil(this.#rng.pick(roundLengths) * scale);
     let excess = 0;
     const counting: Send = async (request) => {
@@ -209,7 +209,7 @@ export class Rounds {
     };
     for (let tries = 20 + 4 * left; left > 0 && tries > 0; tries--) {
       if (!this.#mayWrite() || isDone() || excess > maxExcessRefusals) return;
-      if (await this.#source.write(counting)) left--;
+      if (await this.source.write(counting)) left--;
     }
   }
 
@@ -217,16 +217,16 @@ export class Rounds {
   async #writeMissed(send: Send): Promise<void> {
     for (let turn = 0; turn < turnsForMissed; turn++) {
       for (const operation of this.#listNextWrites()) {
-        const hasEnough = 2 * this.#source.listMissed().length <= this.listFocus().length;
+        const hasEnough = 2 * this.source.listMissed().length <= this.listFocus().length;
         if (hasEnough || !this.#mayWrite()) return;
-        await this.#source.write(send, operation, retriesForMissed);
+        await this.source.write(send, operation, retriesForMissed);
       }
     }
   }
 
   /** A deletion may have removed the objects that the missed writes need. */
   #listNextWrites(): ApiOperation[] {
-    return [...this.#source.listCreators(), ...this.#source.listMissed()];
+    return [...this.source.listCreators(), ...this.source.listMissed()];
   }
 
   #mayWrite(): boolean {
@@ -247,7 +247,7 @@ export class Rounds {
 
   #findReads(): Promise<ApiRequest[]> {
     const { requester } = this.#sequence;
-    return this.#source.findReads(async (request) => {
+    return this.source.findReads(async (request) => {
       const read = { ...request, id: this.#nextId++ };
       return {
         id: read.id,

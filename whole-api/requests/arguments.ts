@@ -38,6 +38,9 @@ const demandedPrior = 0.95;
 /** How much an operation that was never accepted prefers the identifiers that others have found in its collection. */
 const provenFactor = 30;
 
+/** The weight of the entity tags that answers have had, for `If-Match`. */
+const entityTagPrior = 8;
+
 interface Score {
   accepted: number;
   tried: number;
@@ -326,7 +329,11 @@ export class ArgumentSource {
     );
     for (const source of shape.type === 'boolean' ? [] : this.#known.list()) {
       const values = source.values.filter(({ value }) => fits(value, shape));
-      const relation = estimateRelation(place, operation, source);
+      const isTag = source.words.join('') === 'etag';
+      const relation =
+        shape.isEntityTag === true
+          ? entityTagPrior * Number(isTag)
+          : estimateRelation(place, operation, source);
       // The names may mislead, so an identifier in a URL sometimes comes from any answer.
       const guess = shape.type === 'name' && !source.isSent ? 0.02 : 0;
       const prior = Math.max(relation, hasBeenAccepted(source) ? 1 : guess);
@@ -419,7 +426,11 @@ function fits(value: string | number, { type, encoding }: Leaf): boolean {
   return (typeof value === 'number') === (type === 'integer' || type === 'number');
 }
 
-function replaceAt(tree: Json | undefined, [key, ...rest]: Place['path'], value: Json): Json {
+export function replaceAt(
+  tree: Json | undefined,
+  [key, ...rest]: Place['path'],
+  value: Json,
+): Json {
   if (key === undefined || typeof tree !== 'object' || tree === null) return value;
   if (Array.isArray(tree))
     return (tree as readonly Json[]).map((item, at) =>

@@ -42,6 +42,11 @@ export class KnownValues {
   /** A value that an answer only repeats keeps its origin, so that shrinking can remove that answer's request. */
   readonly #origins = new Map<string | number, KnownValue>();
 
+  clear(): void {
+    this.#sources.clear();
+    this.#origins.clear();
+  }
+
   list(): Source[] {
     return [...this.#sources.values()];
   }
@@ -61,7 +66,7 @@ export class KnownValues {
   }
 
   /** Returns whether the answer has a new identifier. */
-  addAnswer(operation: ApiOperation, id: number, { body, createdId }: ApiAnswer): boolean {
+  addAnswer(operation: ApiOperation, id: number, { body, createdId, headers }: ApiAnswer): boolean {
     let isNew = false;
     let left = maxValuesPerAnswer;
     const visit = (value: Json | undefined, path: readonly (string | number)[]): void => {
@@ -92,6 +97,7 @@ export class KnownValues {
       }
     };
     visit(createdId, ['createdId']);
+    visit(headers, ['headers']);
     // A mere word, such as OK, identifies nothing.
     if (typeof body !== 'string' || /\d/.test(body)) visit(body, ['body']);
     return isNew;

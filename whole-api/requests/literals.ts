@@ -17,6 +17,11 @@ const pools: Readonly<Record<Leaf['type'], readonly Json[]>> = {
   boolean: [true, false],
 };
 
+/** Whether a text is one of the plain ones from a pool. Outside a URL, `1` may as well stand for a number. */
+export function isInventedName(text: string, isInUrl: boolean): boolean {
+  return /^(?:a+|b+|c+)$/.test(text) || longerTexts.includes(text) || (isInUrl && text === '1');
+}
+
 export interface Option<Value> {
   readonly key: string;
   readonly value: Value;

@@ -3,10 +3,11 @@ import {
   type ApiAnswer,
   type ApiOperation,
   type ApiRequest,
+  getParams,
   isAccepted,
 } from '../../core/api/description.ts';
 import type { Rng } from '../../core/math/rng.ts';
-import { ArgumentSource, type Draft, pickWeighted } from './arguments.ts';
+import { ArgumentSource, type Draft, pickWeighted, replaceAt } from './arguments.ts';
 import { KnownValues } from './known-values.ts';
 import { listsParentOf, selectLookups } from './lookups.ts';
 
@@ -25,6 +26,10 @@ const maxReads = 120;
 /** More would overwrite much of what a round has written. */
 const maxLargeWrites = 6;
 const usualRetries = 8;
+/** The other conditional writes have a tag that may be old. */
+const currentTagShare = 0.8;
+/** Enough to meet the few ways in which a read names its object. */
+const drawsPerRead = 6;
 
 export interface RequestOptions {
   /** Whether no operation of the run's groups is favored. Default: false. */
@@ -54,7 +59,7 @@ export class RequestSource {
   readonly #creators = new Set<ApiOperation>();
   /** The reads that were looked up since a further write operation was accepted. */
   readonly #lookedUp = new Set<ApiOperation>();
-  readonly #sendLookup: Send | undefined;
+  #sendLookup: Send | undefined;
 
   constructor(
     operations: readonly ApiOperation[],
@@ -129,33 +134,31 @@ export class RequestSource {
     }
   }
 
+  /** Forgets the objects so far, but not what the service accepts. From now on, `lookUp` sends the lookups. */
+  async forgetObjects(lookUp: Send): Promise<void> {
+    this.#known.clear();
+    this.#lookedUp.clear();
+    this.#sendLookup = lookUp;
+    await this.#lookUpGivenObjects(this.#focus);
+  }
+
+  /** Draws some reads of each operation, a plain one first, and sends none. */
+  drawReads(): ApiRequest[] {
+    return this.#listRelevantReads().flatMap((operation) =>
+      Array.from({ length: drawsPerRead }, () => toRequest(this.#arguments.draw(operation, 0))),
+    );
+  }
+
   /** Lists one read of each operation, for a system without data. Objects that it has from the start are looked up. */
   async listFirstReads(): Promise<ApiRequest[]> {
     const reads = this.#listReads();
-    const isCreatable = ({ path }: ApiOperation): boolean =>
-      this.#operations.some((other) => !other.isRead && other.path.join('/') === path.join('/'));
-    await this.#lookUp(
-      reads.filter(
-        (read) =>
-          !isCreatable(read) &&
-          read.path.length > 0 &&
-          reads.some((other) => listsParentOf(read, other)),
-      ),
-    );
+    await this.#lookUpGivenObjects(reads);
     return reads.map((operation) => toRequest(this.#arguments.draw(operation, 0)));
   }
 
   /** Sends reads of everything that the writes so far may have changed, and resolves with those worth repeating. */
   async findReads(send: Send): Promise<ApiRequest[]> {
-    const written = new Set(
-      [...this.#counts].flatMap(([{ group }, { accepted }]) => (accepted > 0 ? group : [])),
-    );
-    const isRelevant = ({ group, isGeneric }: ApiOperation): boolean =>
-      isGeneric === true ||
-      written.has(group) ||
-      !this.#operations.some((other) => other.group === group && !other.isRead);
-    const all = this.#listReads();
-    const operations = all.length <= maxWritesInFocus ? all : all.filter(isRelevant);
+    const operations = this.#listRelevantReads();
     const draws = Math.min(24, Math.ceil((2 * maxReads) / operations.length));
     const sent = new Set<string>();
     const found = new Map<string, ApiRequest>();
@@ -177,6 +180,33 @@ export class RequestSource {
 
   #listReads(): ApiOperation[] {
     return this.#operations.filter(({ isRead }) => isRead);
+  }
+
+  /** Of a large API, only the reads that the writes so far may concern. */
+  #listRelevantReads(): ApiOperation[] {
+    const written = new Set(
+      [...this.#counts].flatMap(([{ group }, { accepted }]) => (accepted > 0 ? group : [])),
+    );
+    const isRelevant = ({ group, isGeneric }: ApiOperation): boolean =>
+      isGeneric === true ||
+      written.has(group) ||
+      !this.#operations.some((other) => other.group === group && !other.isRead);
+    const all = this.#listReads();
+    return all.length <= maxWritesInFocus ? all : all.filter(isRelevant);
+  }
+
+  /** Lists the collections that no write adds to, and whose objects one of these operations names. */
+  async #lookUpGivenObjects(users: readonly ApiOperation[]): Promise<void> {
+    const isCreatable = ({ path }: ApiOperation): boolean =>
+      this.#operations.some((other) => !other.isRead && other.path.join('/') === path.join('/'));
+    await this.#lookUp(
+      this.#listReads().filter(
+        (read) =>
+          !isCreatable(read) &&
+          read.path.length > 0 &&
+          users.some((other) => listsParentOf(read, other)),
+      ),
+    );
   }
 
   async #lookUp(reads: readonly ApiOperation[]): Promise<void> {
@@ -215,7 +245,7 @@ export class RequestSource {
 
   async #send(draft: Draft, send: Send, isRepetition = false): Promise<boolean> {
     const { operation } = draft;
-    const { id, answer } = await send(toRequest(draft));
+    const { id, answer } = await send(await this.#addEntityTag(draft));
     const wasAccepted = isAccepted(answer);
     this.#arguments.learn(draft, answer);
     if (wasAccepted && this.#known.addAnswer(operation, id, answer)) this.#creators.add(operation);
@@ -239,6 +269,32 @@ export class RequestSource {
     return wasAccepted;
   }
 
+  /** Most conditional writes first read their object, as a client does, and take its `ETag`. */
+  async #addEntityTag(draft: Draft): Promise<ApiRequest> {
+    const { operation, args, leaves } = draft;
+    const request = toRequest(draft);
+    const leaf = leaves.find(({ shape }) => shape.isEntityTag === true);
+    if (leaf === undefined || this.#sendLookup === undefined) return request;
+    const read = this.#listReads().find(({ path }) => path.join('/') === operation.path.join('/'));
+    if (read === undefined || this.#rng.float() >= currentTagShare) return request;
+    const drawn = this.#arguments.draw(read, 0).args;
+    const own = Object.entries(getParams({ args })).filter(
+      ([name]) => name in getParams({ args: drawn }),
+    );
+    const { id, answer } = await this.#sendLookup({
+      operation: read.name,
+      args: own.reduce(
+        (all, [name, value = null]) => replaceAt(all, ['params', name], value),
+        drawn,
+      ),
+    });
+    if (!isAccepted(answer) || answer.headers?.etag === undefined) return request;
+    return {
+      ...request,
+      args: replaceAt(args, leaf.place.path, { $from: [id, 'headers', 'etag'] }),
+    };
+  }
+
   async #vary(draft: Draft, send: Send): Promise<void> {
     for (const leaf of draft.leaves.filter(({ shape }) => shape.type === 'word')) {
       if (this.#swept.has(leaf.place.slot)) continue;
@@ -257,7 +313,7 @@ export class RequestSource {
   }
 }
 
-function isDeletion({ name }: ApiOperation): boolean {
+export function isDeletion({ name }: Pick<ApiOperation, 'name'>): boolean {
   return name.startsWith('DELETE ');
 }
 

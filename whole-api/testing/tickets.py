@@ -1,11 +1,12 @@
 """A service of tickets with planted bugs: tickets.py ADDRESS DIRECTORY BUG [PORT_TO_DIAL]"""
-import json, os, random, signal, socket, socketserver, sys, time, uuid
+import json, os, random, signal, socket, socketserver, sys, threading, time, uuid
 from http.server import BaseHTTPRequestHandler
 
 address, directory, bug, *dialed = sys.argv[1:]
 path = os.path.join(directory, "state")
 state = json.load(open(path)) if os.path.exists(path) else {"tickets": {}, "issued": 0}
 tickets, started = state["tickets"], time.time()
+lock = threading.Lock()
 is_broken = bug == "broken" and len(tickets) > 0
 caught_up = started + 60 if bug == "slow" and len(tickets) > 0 else 0
 if bug == "counter":
@@ -85,8 +86,9 @@ class Handler(BaseHTTPRequestHandler):
 
     def respond(self):
         text = self.rfile.read(int(self.headers.get("content-length", 0)))
-        result = handle(self.command, self.path.split("/")[1:], json.loads(text or "{}"))
-        data = json.dumps(result).encode()
+        with lock:
+            result = handle(self.command, self.path.split("/")[1:], json.loads(text or "{}"))
+            data = json.dumps(result).encode()
         self.send_response_only(503 if is_broken else 404 if result is None else 200)
         self.send_header("content-length", str(len(data)))
         self.end_headers()

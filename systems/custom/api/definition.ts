@@ -15,14 +15,16 @@ export interface ApiDefinition {
   readonly without?: readonly string[];
   /** Fields that differ by design: of all operations, as in `seen-time`, or of one, as in `GET /jobs/{id} worker`. */
   readonly ignore?: readonly string[];
+  /** Intended outcomes of races, as dtest prints them: `[PUT /a, DELETE /a] both succeeded`. A pair without an outcome is never raced. */
+  readonly accept?: readonly string[];
   /** Headers of every request, including those of `ready`, `leader` and `setup`. Default: those of an `http` client. */
   readonly headers?: HttpHeaders;
 }
 
-const lists = ['reads', 'without', 'ignore'];
+const lists = ['reads', 'without', 'ignore', 'accept'];
 
 export const apiShape = shape(
-  "a file such as './openapi.json', 'redis', or an object with such a `description`, a file of `examples`, and the lists `reads`, `without` and `ignore`",
+  "a file such as './openapi.json', 'redis', or an object with such a `description`, a file of `examples`, and the lists `reads`, `without`, `ignore` and `accept`",
   isString,
   (value) =>
     isObject(value) &&
@@ -38,5 +40,11 @@ export function expandApi(api: string | ApiDefinition): ApiDefinition {
     ['description', 'examples', ...lists, 'headers'],
     'fields of `api`',
   );
+  const malformed = api.accept?.find((entry) => !/^\[.+, .+\](?: .+)?$/.test(entry));
+  if (malformed !== undefined) {
+    throw new Error(
+      `expected each entry of \`api.accept\` to begin with a pair of operations, as in "[PUT /a, DELETE /a] both succeeded", got "${malformed}"`,
+    );
+  }
   return api;
 }

@@ -10,6 +10,27 @@ it('links to different nodes are alike, and those to other servers are not', () 
   expect(body).toEqual(['http://node.invalid/1', 'http://node.invalid/1', ...links.slice(2)]);
 });
 
+it('an answer keeps its entity tag, and the headers that may name an object', () => {
+  const headers = { etag: '"1"', 'x-version-id': 'v7', 'x-request-id': 'r9', server: 'shop' };
+  expect(toAnswer({ status: 200, text: '', headers }, addresses).headers).toEqual({
+    etag: '"1"',
+    'x-version-id': 'v7',
+  });
+});
+
+it.for<[string, unknown]>([
+  ['<?xml version="1.0"?>\n<R xmlns="urn:r"><Id>7</Id><None/></R>\n', { Id: '7', None: '' }],
+  ['<R><Item key="k"><N>1</N></Item></R>', { Item: [{ key: 'k', N: '1' }] }],
+  ['<R><N>1</N><!-- <N>0</N> --><N>2</N></R>', { N: ['1', '2'] }],
+  ['<R>&#34;&#x41;&amp;lt;<![CDATA[<&amp;>]]></R>', '"A&lt;<&amp;>'],
+  ['<R><N>1</R>', '<R><N>1</R>'],
+  ['<R/><S/>', '<R/><S/>'],
+  ['<!DOCTYPE R><R/>', '<!DOCTYPE R><R/>'],
+])('the XML %s has fields only if it is well-formed', ([text, expected]) => {
+  const headers = { 'content-type': 'application/xml' };
+  expect(toAnswer({ status: 200, text, headers }, addresses).body).toEqual(expected);
+});
+
 it('status 303 accepts a write, and names its object', () => {
   const answer = toAnswer({ status: 303, text: '', headers: { location: '/notes/7' } }, addresses);
   expect([isAccepted(answer), answer.createdId]).toEqual([true, '7']);

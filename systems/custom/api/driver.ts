@@ -25,6 +25,7 @@ import {
 } from './http-operation.ts';
 import { type LoadedApi, requireHeaders, selectOperations } from './load.ts';
 import { describeCommands, listWords } from './redis-commands.ts';
+import { tryParseXml } from './xml.ts';
 
 /** `clientHeaders` apply unless the API has its own. */
 export function createApiDriver(
@@ -32,10 +33,17 @@ export function createApiDriver(
   directory: Directory,
   clientHeaders: HttpHeaders | undefined,
 ): ApiDriver {
-  const { http, served, ignore: ignored = [], headers = clientHeaders } = api;
+  const {
+    http,
+    served,
+    ignore: ignored = [],
+    accept: accepted = [],
+    headers = clientHeaders,
+  } = api;
   if (http === undefined && served === undefined) {
     return {
       ignored,
+      accepted,
       describe: async (connection) => selectOperations(await describeCommands(connection), api),
       ...createRedisClient(directory),
     };
@@ -53,6 +61,7 @@ export function createApiDriver(
   const known = http && adopt(http);
   return {
     ignored,
+    accepted,
     ...(served && { descriptionRequest: request }),
     async describe(connection) {
       if (served === undefined) return known as ApiDescription;
@@ -81,8 +90,11 @@ function createHttpClient(
   };
   return {
     format(request) {
-      const { method, path, body = '' } = render(request);
-      return `${method} ${path} ${body}`.trim();
+      const { method, path, body = '', headers } = render(request);
+      const conditions = Object.entries(headers).flatMap(([name, value]) =>
+        /^if-/i.test(name) ? ` (${name}: ${value})` : [],
+      );
+      return `${method} ${path}${conditions.join('')} ${body.replaceAll(/\s*\n\s*/g, ' ')}`.trim();
     },
     toCommand(request) {
       const { method, path, body, headers } = render(request);
@@ -119,14 +131,27 @@ function createHttpClient(
  * stored through another node, so the `addresses` of all nodes become one.
  */
 export function toAnswer(
-  { status, text: raw, headers: { location } }: Pick<HttpResponse, 'status' | 'text' | 'headers'>,
+  { status, text: raw, headers }: Pick<HttpResponse, 'status' | 'text' | 'headers'>,
   addresses: readonly string[],
 ): ApiAnswer {
   const anyNode = `(?<!\\d)(?:${addresses.map((each) => RegExp.escape(each)).join('|')})(?!\\d)`;
   const text = raw.replaceAll(new RegExp(anyNode, 'g'), 'node.invalid');
-  const createdId = location?.split('/').at(-1);
-  return { status, body: tryParseExactJson(text) ?? text, ...(createdId && { createdId }) };
+  const createdId = headers.location?.split('/').at(-1);
+  const isXml = /^(?:application|text)\/(?:.+\+)?xml\b/i.test(headers['content-type'] ?? '');
+  const parsed = isXml || text.startsWith('<?xml') ? tryParseXml(text) : tryParseExactJson(text);
+  const identifiers = Object.entries(headers).flatMap(([name, value]) =>
+    identifierHeader.test(name) && typeof value === 'string' ? [[name, value] as const] : [],
+  );
+  return {
+    status,
+    body: parsed ?? text,
+    ...(createdId && { createdId }),
+    ...(identifiers.length > 0 && { headers: Object.fromEntries(identifiers) }),
+  };
 }
+
+/** The identifier of a request or a trace names no object. */
+const identifierHeader = /^etag$|(?<!request|trace|span|correlation)-(?:id|uuid)$/i;
 
 function toSilence(error: unknown): ApiAnswer {
   return { status: 0, body: formatError(error) };

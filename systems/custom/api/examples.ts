@@ -5,6 +5,7 @@ import { containsPath } from '../../../core/host/contains-path.ts';
 import { readTextFile } from '../../../core/host/text-file.ts';
 import { type Json, type JsonObject, isObject, tryParseJson } from '../../../core/json.ts';
 import { discoverInHeaders } from '../../../core/secrets/discover.ts';
+import { isSecretHeader, isSecretName } from '../../../core/secrets/positions.ts';
 import { type Example, findTarget, parseHttpFile } from './http-file.ts';
 import {
   type HttpDescription,
@@ -14,6 +15,7 @@ import {
   collectOperations,
   describeRoute,
   encodeComponent,
+  entityTag,
   fillUrl,
   findCollection,
   placeholder,
@@ -72,8 +74,10 @@ function toOperation(example: Example, name: string, context: Context): HttpOper
     return `{id${at}}`;
   });
   const names = new Set(listPlaceholders([template, text, ...Object.values(headers)].join(' ')));
+  const entityTags = listPlaceholders(headers['if-match'] ?? '');
   const placeholders = [...names].map((each): Field => {
     const literal = literals[each];
+    if (entityTags.includes(each)) return { name: each, presence: 'required', shape: entityTag };
     const usual: Leaf = numbers.has(each) ? { kind: 'leaf', type: 'integer' } : anyName;
     return {
       name: each,
@@ -87,7 +91,11 @@ function toOperation(example: Example, name: string, context: Context): HttpOper
   });
   const fields: Field[] = [
     { name: 'params', presence: 'required', shape: { kind: 'record', fields: placeholders } },
-    { name: 'body', presence: 'required', shape: toShape(json ?? text) },
+    {
+      name: 'body',
+      presence: 'required',
+      shape: isMultipart(headers) ? { kind: 'constant', values: [text] } : toShape(json ?? text),
+    },
   ];
   return {
     name,
@@ -105,7 +113,7 @@ function toOperation(example: Example, name: string, context: Context): HttpOper
       return {
         method,
         path: path.replaceAll(/[^!-~]+/g, encodeComponent),
-        headers: fillBody(headers, params) as Record<string, string>,
+        headers: fillHeaders(headers, params),
         body: body === undefined ? undefined : encoded,
       };
     },
@@ -124,13 +132,19 @@ function findSourceCollection(name: string, { examples, variables }: Context): s
   return path.findLast((segment) => !segment.includes('{}'));
 }
 
-/** dtest invents no credential, so a header whose variable has no value is left to `api.headers`. */
+/** dtest invents no credential, so a header that may be one, or whose variable has no value, is left to `api.headers`. */
 function readHeaders(
   example: Example,
   variables: Variables,
 ): { readonly headers: Record<string, string>; readonly openHeaders: readonly string[] } {
-  const { open = [], known = [] } = Object.groupBy(Object.entries(example.headers), ([, value]) =>
-    listPlaceholders(value).every((each) => variables.generated.has(each)) ? 'known' : 'open',
+  const canFill = (header: string, name: string): boolean =>
+    variables.generated.has(name) ||
+    header === 'if-match' ||
+    !(variables.unset.has(name) || isSecretHeader(header, '') || isSecretName(name));
+  const { open = [], known = [] } = Object.groupBy(
+    Object.entries(example.headers),
+    ([header, value]) =>
+      listPlaceholders(value).every((each) => canFill(header, each)) ? 'known' : 'open',
   );
   const headers = Object.fromEntries(known.map(([name, value]) => [name, variables.reveal(value)]));
   discoverInHeaders(headers);
@@ -140,20 +154,24 @@ function readHeaders(
 function readBody({ line, headers, body }: Example, context: Context): string {
   const { file, directories, variables } = context;
   const type = headers['content-type'] ?? '';
-  if (/^multipart\//i.test(type)) throw new UnsupportedRequest('its body is no JSON, form or text');
   if (headers['x-request-type'] !== undefined) throw new UnsupportedRequest('it is GraphQL');
   const lines = body.map((each) => {
     const [, name] = /^<(?:@\w*)?\s+(\S.*)$/.exec(each) ?? [];
     if (name === undefined) return each;
+    if (isMultipart(headers)) throw new UnsupportedRequest('it uploads a file');
     const path = resolve(dirname(file), name);
     if (!directories.some((directory) => containsPath(directory, path)))
       throw new Error(`expected the file of its body in ${directories[0] ?? ''}; copy it there`);
     return variables.expand(readTextFile(path), line);
   });
-  const text = lines.join('\n').trim();
+  const text = lines.join(isMultipart(headers) ? '\r\n' : '\n').trim();
   return type.includes('x-www-form-urlencoded')
     ? text.replaceAll(/\s*\n\s*/g, '').replaceAll(/\s*([=&])\s*/g, '$1')
     : text;
+}
+
+function isMultipart(headers: Example['headers']): boolean {
+  return /^multipart\//i.test(headers['content-type'] ?? '');
 }
 
 /** `numbers` has the placeholders that are outside quotes. */
@@ -198,6 +216,14 @@ function isFixed(value: Json): boolean {
   if (typeof value === 'string')
     return [placeholder, secretMark].some((each) => value.search(each) >= 0);
   return Array.isArray(value) && value.length === 0;
+}
+
+function fillHeaders(headers: Example['headers'], params: JsonObject): Record<string, string> {
+  const fill = (whole: string, name: string): string =>
+    toText(params[name] ?? whole).replaceAll(/[^ -~]+/g, encodeComponent);
+  return Object.fromEntries(
+    Object.entries(headers).map(([name, value]) => [name, value.replaceAll(placeholder, fill)]),
+  );
 }
 
 function fillBody(value: Json | undefined, params: JsonObject): Json {

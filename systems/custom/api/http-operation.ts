@@ -1,4 +1,4 @@
-import type { ApiDescription, ApiOperation } from '../../../core/api/description.ts';
+import type { ApiDescription, ApiOperation, Leaf } from '../../../core/api/description.ts';
 import type { Json } from '../../../core/json.ts';
 import { messageOf } from '../../../core/message-of.ts';
 
@@ -58,6 +58,9 @@ export function collectOperations(readings: readonly Reading[]): HttpDescription
 export function summarizeError(error: unknown): string {
   return messageOf(error).split('\n')[0]?.replace(/:$/, '') ?? '';
 }
+
+/** The value of `If-Match`. Its example suits any object that exists. */
+export const entityTag: Leaf = { kind: 'leaf', type: 'string', isEntityTag: true, examples: ['*'] };
 
 export const placeholder = /\{([\w.~*-]+)\}/g;
 

@@ -34,6 +34,8 @@ export class Variables {
   readonly generated = new Map<string, Leaf>();
   /** For a placeholder that stands for a part of an answer, the name of that request. */
   readonly sources = new Map<string, string>();
+  /** The placeholders for variables that have no value. */
+  readonly unset = new Set<string>();
   readonly #definitions: readonly Definition[];
   readonly #values = new Map<Definition, string>();
   readonly #secrets = new Map<string, string>();
@@ -94,13 +96,12 @@ export class Variables {
   #toPlaceholder(expression: string): string {
     const [, request, part = ''] = /^([\w-]+)\.(?:response|request)\.(.*)$/.exec(expression) ?? [];
     if (request !== undefined) {
+      const last = part
+        .match(/[a-z][\w-]*/gi)
+        ?.slice(1)
+        .at(-1);
       // The last segment of the header Location is an identifier.
-      const field = part.startsWith('body')
-        ? part
-            .match(/[a-z][\w-]*/gi)
-            ?.slice(1)
-            .at(-1)
-        : 'id';
+      const field = /^headers\.location$/i.test(part) ? 'id' : last;
       const name = `${request}.${field ?? 'id'}`;
       this.sources.set(name, request);
       return `{${name}}`;
@@ -109,7 +110,9 @@ export class Variables {
     const [, shape] = generated.find(([pattern]) => pattern.test(first)) ?? [];
     if (shape !== undefined && expression.startsWith('$')) this.generated.set(first, shape);
     // `$processEnv NAME` and `$dotenv NAME` are not read, because a request is saved with its values.
-    return `{${/env$/i.test(first) ? (args[0] ?? first) : first}}`;
+    const name = /env$/i.test(first) ? (args[0] ?? first) : first;
+    this.unset.add(name);
+    return `{${name}}`;
   }
 
   /** Returns a mark in place of a secret, because the names and arguments of operations are saved as they are. */

@@ -1,11 +1,12 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { type ApiRequest, getParams } from '../../../core/api/description.ts';
 import type { Json } from '../../../core/json.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { listUnsentFields } from '../../../whole-api/judge/coverage.ts';
-import { RequestSource } from '../../../whole-api/requests/requests.ts';
+import { RequestSource, type Send } from '../../../whole-api/requests/requests.ts';
 import { forgetSecrets, maskSecrets } from '../../../core/secrets/mask.ts';
 import type { ApiDefinition } from './definition.ts';
 import { loadApi, requireHeaders } from './load.ts';
@@ -287,6 +288,57 @@ it('leaves out by name the requests that it cannot read or send', async () => {
   const names = ['HEAD /a', 'the request in line 5', 'POST /c', 'POST /d', 'POST /e'];
   expect(omitted.map(({ name }) => name)).toEqual(names);
   expect(JSON.stringify(omitted)).not.toContain('secret');
+});
+
+it('a placeholder in a header is filled, unless it may be a credential', async () => {
+  const lines = ['PUT /a', 'If-Match: {tag}', 'X-Source: b/{from}', 'X-Api-Key: {key}'];
+  const [operation] = (await load({ 'api.http': lines.join('\n') })).operations;
+  expect(operation?.render({ params: { tag: '"1"', from: 'é\n' } }).headers).toEqual({
+    'if-match': '"1"',
+    'x-source': 'b/%C3%A9%0A',
+  });
+  expect(operation?.openHeaders).toEqual(['x-api-key']);
+});
+
+it('a multipart body without a file is sent as it is, with CRLF', async () => {
+  const body = ['--cut', '', '{name}', '--cut--'];
+  const lines = ['POST /a', 'Content-Type: multipart/related; boundary=cut', '', ...body];
+  expect(await generate({ 'api.http': lines.join('\n') })).toContain(
+    'POST /a --cut\r\n\r\na\r\n--cut--',
+  );
+});
+
+it('a write with an optional If-Match reads the entity tag of its own object', async () => {
+  const parameters = [{ name: 'If-Match', in: 'header', schema: { type: 'string' } }];
+  const paths = { '/a/{name}': { parameters, get: {}, put: {} } };
+  const { operations } = await load({ 'api.json': { openapi: '3.0.3', paths } });
+  const sent: ApiRequest[] = [];
+  const send: Send = (request) => {
+    const headers = request.operation.startsWith('GET') && { headers: { etag: '"1"' } };
+    return Promise.resolve({
+      id: sent.push(request),
+      answer: { status: 200, body: {}, ...headers },
+    });
+  };
+  const source = new RequestSource(operations, rngOf(1, 'test'), { lookUp: send });
+  for (let turn = 0; turn < 20; turn++) await source.write(send);
+  const conditional = sent.flatMap((write, at) =>
+    JSON.stringify(write).includes('$from') ? { write, read: sent[at - 1]!, readId: at } : [],
+  );
+  expect(conditional).not.toEqual([]);
+  for (const { write, read, readId } of conditional) {
+    const params = getParams(write);
+    expect(write.args).toMatchObject({
+      header: { 'If-Match': { $from: [readId, 'headers', 'etag'] } },
+    });
+    expect(read).toEqual({ operation: 'GET /a/{name}', args: { params, query: {}, header: {} } });
+  }
+});
+
+it('an entry of `accept` must name a pair', async () => {
+  await expect(load({ 'api.http': 'PUT /a' }, { accept: ['PUT /a'] })).rejects.toThrow(
+    'to begin with a pair of operations',
+  );
 });
 
 it('a header whose variable has no value must come from `api.headers`', async () => {

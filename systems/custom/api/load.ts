@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ApiDescription } from '../../../core/api/description.ts';
+import { matchesPattern } from '../../../core/api/patterns.ts';
 import { findNearest } from '../../../core/options/nearest.ts';
 import type { HttpHeaders } from '../clients/http-headers.ts';
 import { type ApiDefinition, expandApi } from './definition.ts';
@@ -88,21 +89,14 @@ function withName(name: string, reading: Promise<HttpDescription>): Promise<Http
 function assertPatternsMatch(api: ApiDefinition, { operations, omitted }: ApiDescription): void {
   const names = [...operations, ...omitted].map(({ name }) => name);
   for (const list of ['reads', 'without'] as const) {
-    const unmatched = api[list]?.find((pattern) => !names.some((name) => matches([pattern], name)));
+    const unmatched = api[list]?.find(
+      (pattern) => !names.some((name) => matchesPattern([pattern], name)),
+    );
     if (unmatched === undefined) continue;
     throw new Error(
       `expected each entry of \`api.${list}\` to match an operation, such as "${findNearest(unmatched, names) ?? names[0] ?? ''}", got "${unmatched}"`,
     );
   }
-}
-
-function matches(patterns: readonly string[] | undefined, name: string): boolean {
-  const toSource = (pattern: string): string =>
-    pattern
-      .split('*')
-      .map((part) => RegExp.escape(part))
-      .join('.*');
-  return patterns?.some((each) => new RegExp(`^${toSource(each)}$`, 'i').test(name)) === true;
 }
 
 /** Leaves out the operations that need a header which `headers` lacks. A function may return any. */
@@ -130,12 +124,12 @@ export function selectOperations(
   { operations, omitted }: ApiDescription,
   { reads, without }: ApiDefinition,
 ): ApiDescription {
-  const isKept = ({ name }: { readonly name: string }): boolean => !matches(without, name);
+  const isKept = ({ name }: { readonly name: string }): boolean => !matchesPattern(without, name);
   const excluded = [...operations, ...omitted].filter((each) => !isKept(each));
   return {
     operations: operations
       .filter(isKept)
-      .map((each) => (matches(reads, each.name) ? { ...each, isRead: true } : each)),
+      .map((each) => (matchesPattern(reads, each.name) ? { ...each, isRead: true } : each)),
     omitted: [
       ...omitted.filter(isKept),
       ...excluded.map(({ name }) => ({ name, reason: 'excluded by `without`' })),

@@ -10,6 +10,7 @@ import {
   UnsupportedRequest,
   collectOperations,
   describeRoute,
+  entityTag,
   findCollection,
   placeholder,
   splitPath,
@@ -86,7 +87,7 @@ function toOperation(route: Route, context: Context): HttpOperation {
   const { documents, document } = context;
   const given = documents.follow(item[method.toLowerCase()]);
   if (!isObject(given)) throw new Error(`expected an object, got ${toText(given)}`);
-  const parameters = listParameters(item, given, documents);
+  const parameters = listParameters(item, given, documents).filter((each) => isSent(each, method));
   const toRecord = (place: string): Field => {
     const own = parameters.filter((each) => each.in === place);
     const fields = own.map((each) => toField(each, context));
@@ -138,7 +139,7 @@ function findBasePath({ basePath, servers }: JsonObject): string {
   return segments.flatMap((each) => (/^\.{0,2}$/.test(each) ? [] : `/${each}`)).join('');
 }
 
-/** Those of the operation replace those of its path. Optional headers and cookies only change how it is served. */
+/** Those of the operation replace those of its path. */
 function listParameters(
   item: JsonObject,
   operation: JsonObject,
@@ -151,14 +152,34 @@ function listParameters(
     const each = documents.follow(given);
     if (!isObject(each) || typeof each.name !== 'string' || typeof each.in !== 'string')
       throw new Error('expected each of its `parameters` to have `name` and `in`');
-    if (!['header', 'cookie'].includes(each.in) || each.required === true)
-      byKey.set(`${each.in} ${each.name}`, each);
+    byKey.set(`${each.in} ${each.name}`, each);
   }
   return [...byKey.values()];
 }
 
+/** Optional headers and cookies only change how a request is served, apart from the conditions of a write. */
+function isSent(parameter: JsonObject, method: string): boolean {
+  if (!['header', 'cookie'].includes(toText(parameter.in)) || parameter.required === true)
+    return true;
+  return findCondition(parameter) !== undefined && !describeRoute(method, '').isRead;
+}
+
+/** Returns the values of a header that makes a request conditional (RFC 9110, 13.1). */
+function findCondition({ name, in: place }: JsonObject): Shape | undefined {
+  const header = place === 'header' ? toText(name).toLowerCase() : '';
+  if (header === 'if-match') return entityTag;
+  return header === 'if-none-match' ? { kind: 'constant', values: ['*'] } : undefined;
+}
+
 function toField(parameter: JsonObject, { shapes, documents }: Context): Field {
   const { name, required, content } = parameter;
+  const condition = findCondition(parameter);
+  if (condition !== undefined)
+    return {
+      name: toText(name),
+      shape: condition,
+      presence: required === true ? 'required' : 'usual',
+    };
   const [media = parameter] = Object.values(isObject(content) ? content : {}).filter(isObject);
   const shape = shapes.toShape(media.schema ?? parameter, listExamples(media, documents));
   const isBare = shape.kind === 'leaf' && shape.type === 'string' && shape.examples?.length === 0;

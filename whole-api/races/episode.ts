@@ -1,0 +1,131 @@
+// Generates an episode: a few writes that create new objects and change them. Races take their requests from it.
+import {
+  type ApiOperation,
+  type ApiRequest,
+  getParams,
+  isAccepted,
+} from '../../core/api/description.ts';
+import type { RaceRequest, Reference } from '../../core/api/script.ts';
+import type { Json } from '../../core/json.ts';
+import type { Rng } from '../../core/math/rng.ts';
+import { isReference, listReferences } from '../observations/transcript.ts';
+import { isInventedName } from '../requests/literals.ts';
+import type { RequestSource, Send } from '../requests/requests.ts';
+import type { RaceClient, Scope } from './client.ts';
+import { isFresh, mapLeaves, withParams } from './names.ts';
+
+export interface Episode {
+  /** The accepted writes and lookups, in their order. */
+  readonly steps: readonly RaceRequest[];
+  /** Some reads of each operation, which were not sent. */
+  readonly reads: readonly ApiRequest[];
+}
+
+export interface EpisodeOptions {
+  readonly client: RaceClient;
+  readonly source: RequestSource;
+  readonly operations: readonly ApiOperation[];
+  /** The writes that the episode should have, the most wanted first. */
+  readonly wanted: readonly ApiOperation[];
+  readonly rng: Rng;
+}
+
+/** Fewer writes seldom reach a state that needs several steps, and more make few new pairs. */
+const maxWrites = 14;
+const maxTurns = 40;
+/** An operation that is hopeless here would otherwise cost nine requests in every episode. */
+const maxRetries = 2;
+/** How often a request takes the names of an earlier one. With 1, no two objects would be siblings. */
+const inheritedShares = [0.9, 0.9, 0.5];
+
+/** Resolves with undefined if a request gets no answer. */
+export async function generateEpisode(options: EpisodeOptions): Promise<Episode | undefined> {
+  const { client, source, wanted, rng } = options;
+  const writer = new EpisodeWriter(options);
+  await source.forgetObjects(writer.send);
+  const queue = [...wanted];
+  for (let turn = 0; turn < maxTurns && writer.countWrites() < maxWrites; turn++) {
+    if (writer.hasMetSilence || client.reader.isOver()) break;
+    // The source's own choice creates the objects that the wanted writes need.
+    const isDirected = writer.countWrites() > 0 && rng.float() < 0.6;
+    const operation = isDirected ? queue.shift() : undefined;
+    const wasAccepted = await source.write(writer.send, operation, maxRetries);
+    if (operation !== undefined && !wasAccepted) queue.push(operation);
+  }
+  if (writer.hasMetSilence) return undefined;
+  const reads = source.drawReads().map((read) => ({ ...read, args: writer.rename(read.args) }));
+  return { steps: writer.steps, reads };
+}
+
+function isEntityTag({ $from: path }: Reference): boolean {
+  return path.at(-1) === 'etag';
+}
+
+class EpisodeWriter {
+  readonly steps: RaceRequest[] = [];
+  hasMetSilence = false;
+  readonly #scope: Scope;
+  readonly #rng: Rng;
+  readonly #inheritedShare: number;
+  readonly #reads: ReadonlySet<string>;
+  /** An object that the description names is shared by all executions. */
+  readonly #fixedNames: ReadonlySet<string>;
+  /** By the name of a field and its value, the first reference to it. */
+  readonly #references = new Map<string, Reference>();
+  #nextId = 1;
+
+  constructor({ client, operations, rng }: EpisodeOptions) {
+    this.#scope = client.openScope();
+    this.#rng = rng;
+    this.#inheritedShare = rng.pick(inheritedShares);
+    this.#reads = new Set(operations.filter(({ isRead }) => isRead).map(({ name }) => name));
+    this.#fixedNames = new Set(operations.flatMap(({ path }) => path));
+  }
+
+  countWrites(): number {
+    return this.steps.filter(({ kind }) => kind === 'write').length;
+  }
+
+  readonly send: Send = async ({ operation, args }) => {
+    const kind = this.#reads.has(operation) ? 'lookup' : 'write';
+    const id = this.#nextId++;
+    const request = { kind, id, operation, args: this.#inherit(this.rename(args)) } as const;
+    const answer = (await this.#scope.send(request)) ?? { status: 404, body: null };
+    if (isAccepted(answer)) this.steps.push(request);
+    this.hasMetSilence ||= answer.status === 0;
+    return { id, answer };
+  };
+
+  /** Makes the invented names fresh, and gives each object one name, so that pairs can be found by their names. */
+  rename(args: Json): Json {
+    return mapLeaves(args, (leaf, [part]) => {
+      if (typeof leaf === 'string')
+        return isInventedName(leaf, part === 'params') ? { $fresh: leaf } : leaf;
+      if (!isReference(leaf)) return leaf;
+      const value = String(this.#scope.follow(leaf));
+      const isFixed = part === 'params' && this.#fixedNames.has(value);
+      const name = isFixed ? 'a' : this.#scope.findFreshName(value);
+      if (name !== undefined) return { $fresh: name };
+      // Different objects may have the same number, or the same entity tag.
+      if (/^\d+$/.test(value) || isEntityTag(leaf)) return leaf;
+      return this.#references.getOrInsert(`${leaf.$from.at(-1)} ${value}`, leaf);
+    });
+  }
+
+  /** Requests must meet at one object, so their names mostly come from the one that they refer to, or from the latest. */
+  #inherit(args: Json): Json {
+    const params = getParams({ args });
+    const reference = listReferences(args).find(isEntityTag) ?? listReferences(params)[0];
+    const source = this.steps.find(({ id }) => id === reference?.$from[0]);
+    const model =
+      source ??
+      this.steps.findLast((step) => Object.keys(getParams(step)).some((slot) => slot in params));
+    const inherited = Object.entries(model === undefined ? {} : getParams(model)).filter(
+      ([slot, value]) =>
+        isFresh(value) &&
+        isFresh(params[slot]) &&
+        (source !== undefined || this.#rng.float() < this.#inheritedShare),
+    );
+    return withParams(args, Object.fromEntries(inherited));
+  }
+}
