@@ -101,6 +101,16 @@ describe('the first key of a run', () => {
     expect(await found(withOutage(10_000))).toBe(drawn);
   });
 
+  it('is the same if one read in five fails by chance', async () => {
+    const rng = rngOf(1, 'failures');
+    let reads = 0;
+    const get = (): Json => {
+      if (++reads > 1 && rng.float() < 0.2) throw new Error('no quorum');
+      return null;
+    };
+    expect(await found({ get })).toBe(drawn);
+  });
+
   it('does not exist if the service stays down, which the error says', async () => {
     const search = found(withOutage(Infinity));
     await expect(search).rejects.toThrow('served none for 15 s');

@@ -39,6 +39,8 @@ const untouchedKeys = [2 ** 31 - 7, 2 ** 31 - 3] as const;
 /** A proxy such as nginx avoids a backend for 10 s after one failure. */
 const defaultMaxOutageMs = 15_000;
 const outagePollMs = 200;
+/** With fewer, a system that fails some reads by chance would seem to have an unreadable key in every range. */
+const maxAttemptsPerKey = 6;
 
 export interface KeyOptions extends ConnectOptions {
   readonly system: System;
@@ -214,21 +216,25 @@ async function findReadableKey(
  */
 function outlastOutages(reader: Reader, controlKey: number, options: KeyOptions): Reader {
   const { clock, system, maxOutageMs = defaultMaxOutageMs } = options;
+  const awaitControlKey = async (startNs: number): Promise<void> => {
+    const failedNs = clock.nowNs();
+    while ((await reader.valueAt(controlKey)) === undefined) {
+      const durationMs = (clock.nowNs() - startNs) / 1e6;
+      if (durationMs >= maxOutageMs) throw new OutageError(system.name, durationMs, reader.reads);
+      // A long outage costs few attempts, and the last one comes at the limit.
+      const pauseMs = Math.max(outagePollMs, (clock.nowNs() - failedNs) / 8e6);
+      await clock.sleep(Math.min(pauseMs, maxOutageMs - durationMs));
+    }
+  };
   return {
     ...reader,
     async valueAt(key) {
-      const startNs = clock.nowNs();
-      const value = await reader.valueAt(key);
-      if (value !== undefined) return value;
-      const failedNs = clock.nowNs();
-      while ((await reader.valueAt(controlKey)) === undefined) {
-        const durationMs = (clock.nowNs() - startNs) / 1e6;
-        if (durationMs >= maxOutageMs) throw new OutageError(system.name, durationMs, reader.reads);
-        // A long outage costs few attempts, and the last one comes at the limit.
-        const pauseMs = Math.max(outagePollMs, (clock.nowNs() - failedNs) / 8e6);
-        await clock.sleep(Math.min(pauseMs, maxOutageMs - durationMs));
+      for (let attempt = 1; ; attempt++) {
+        const startNs = clock.nowNs();
+        const value = await reader.valueAt(key);
+        if (value !== undefined || attempt === maxAttemptsPerKey) return value;
+        await awaitControlKey(startNs);
       }
-      return await reader.valueAt(key);
     },
   };
 }
