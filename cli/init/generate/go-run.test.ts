@@ -26,3 +26,16 @@ it.for([
 ] as const)('keeps the command if %s may not give the same binary', async ([build, binary]) => {
   expect(await initWith(build, binary)).not.toContain('go: ');
 });
+
+it('writes `go` although the README first creates the data directories', async () => {
+  const starts = [1, 2, 3].map((id) => `./kv --port 700${id} --data-dir data/${id}`);
+  const readme = [
+    fence('go build -o kv .'),
+    fence('mkdir -p data/1 data/2 data/3', ...starts),
+    fence('curl -d 5 localhost:7001/kv/a', 'curl localhost:7001/kv/a'),
+  ].join('\n\n');
+  const project = { 'go.mod': 'module example.com/shelf\n', 'README.md': readme };
+  const { text } = await initProject(project);
+  expect(text).toContain("go: '.',");
+  expect(text).not.toContain('mkdir');
+});

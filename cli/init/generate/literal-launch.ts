@@ -177,7 +177,9 @@ function formatCommand(command: StartCommand, group: StartGroup, root: string): 
     replacePath,
     addDataSettings(command, group, workingDirectory),
   );
-  const { prelude, steps, from } = command;
+  const { steps, from } = command;
+  const replaced = group.flatMap((each) => listDataPaths(each, group, workingDirectory));
+  const prelude = command.prelude.filter((step) => !createsOnly(replaced, step));
   // A README may enter the directory of its clone, but the user's own line works as it is.
   if (isGiven(from) && steps.some((step) => relativeChange.test(step)))
     return [...prelude.filter((step) => !steps.includes(step)), ...steps, source].join(' && ');
@@ -209,6 +211,14 @@ function addDataSettings(command: StartCommand, group: StartGroup, directory: st
         : `${name}=${path} ${source}`,
     command.source,
   );
+}
+
+/** Whether a step only creates directories that `{dataDir}` has replaced. It would make the command need a shell. */
+function createsOnly(replaced: readonly DataPath[], step: string): boolean {
+  const [program, ...words] = step.split(' ').filter((word) => !word.startsWith('-'));
+  const isReplaced = (word: string): boolean =>
+    replaced.some(({ path }) => relative(path, word) === '');
+  return program === 'mkdir' && words.every(isReplaced);
 }
 
 interface DataPath {
