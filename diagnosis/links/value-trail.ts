@@ -22,6 +22,8 @@ export interface ValueTrail {
   readonly writtenNs: ReadonlyMap<string, number>;
   /** The calls that have written a copy. */
   readonly writes: readonly TimedEvent[];
+  /** The other writes that have it directly after its key, as a binary format may. Such bytes can also be another number. */
+  readonly possibleWrites: readonly TimedEvent[];
   /** The damage that has destroyed a copy. */
   readonly damage: readonly DamageEvent[];
   /** The part of that damage which has left its node without a copy. */
@@ -73,8 +75,12 @@ function followValue(
   const { key, value, write } = followed;
   const endNs = getEndNs(write);
   const later = events.filter(({ timeNs }) => timeNs >= write.invoke.timeNs && timeNs <= untilNs);
-  const valuePattern = createValuePattern(
-    typeof value === 'string' ? value : JSON.stringify(value),
+  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  const valuePattern = createValuePattern(text);
+  // An escaped byte, such as a length, precedes the key in a binary format.
+  const joinedPattern = new RegExp(
+    String.raw`(?:\\x[\da-f]{2}|\\[nrt]|×\d+ )${RegExp.escape(key + text)}(?!\w)`,
+    'u',
   );
   const keyPattern = createValuePattern(key);
   const hasBoth = ({ output = '' }: TimedEvent): boolean =>
@@ -95,6 +101,10 @@ function followValue(
   const receivers = new Set(
     later.filter((event) => event.kind === 'receive' && hasValue(event)).map(({ node }) => node),
   );
+  const { copies = [], others = [] } = Object.groupBy(
+    later.filter(({ kind }) => kind === 'write'),
+    (event) => (isCopy(event) ? 'copies' : 'others'),
+  );
   const sent = later.filter((event) => ['send', 'lost'].includes(event.kind) && hasValue(event));
   return {
     name: JSON.stringify(value),
@@ -105,7 +115,8 @@ function followValue(
         writtenNs === undefined ? [] : [[node, writtenNs]],
       ),
     ),
-    writes: later.filter((event) => event.kind === 'write' && isCopy(event)),
+    writes: copies,
+    possibleWrites: others.filter(({ output = '' }) => key !== '' && joinedPattern.test(output)),
     damage: ofNodes.flatMap(([, { damage }]) => damage),
     // The bytes that stand for a value include those of other files, which may well survive.
     fatalDamage: ofNodes.flatMap(([, { damage, isLeft }]) => (isText && isLeft ? [] : damage)),

@@ -29,7 +29,11 @@ function listValueSteps(
   recording: Recording,
 ): Candidate[] {
   if (loss === undefined) return [];
-  const { name, undelivered, drops } = loss.trail;
+  const { name, undelivered, drops, possibleWrites } = loss.trail;
+  const describeRest = ({ node }: TimedEvent): string =>
+    possibleWrites.some((write) => write.node === node)
+      ? `, which had the last certain copy of ${name}`
+      : `; after this, dtest finds ${name} in none of its files (it cannot search encoded data)`;
   const sends = [...Map.groupBy(undelivered, ({ node }) => node)].map(([node, messages]) => ({
     timeNs: messages[0]?.timeNs ?? 0,
     position: recording.events.findIndex((event) => event === messages[0]),
@@ -44,7 +48,7 @@ function listValueSteps(
       position: recording.events.indexOf(drop),
       nodes: [drop.node],
       label: 'value dropped',
-      text: `${describeDrop(drop, loss.write.invoke.timeNs, recording)}; after this, dtest finds ${name} in none of its files (it cannot search encoded data)`,
+      text: `${describeDrop(drop, loss.write.invoke.timeNs, recording)}${describeRest(drop)}`,
     }));
   return [...sends, ...removals].map((step) => ({
     ...step,

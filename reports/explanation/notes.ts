@@ -6,7 +6,8 @@ import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import { describeLink, isLinked, isStorageLink } from '../../core/verdict/cause.ts';
 import type { Member } from '../../diagnosis/evidence/dependencies.ts';
 import { filterItems, isFiniteNumber, isString } from '../../diagnosis/evidence/json.ts';
-import { jsonText, plural } from '../format.ts';
+import type { TimedEvent } from '../../core/run/timeline.ts';
+import { count, joinWithAnd, jsonText, plural } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { type ExplainedStep, describeEnd, formatNodes, formatSeconds } from './explanation.ts';
 import { describeFailedCall } from '../../core/simulation/failed-call.ts';
@@ -237,15 +238,35 @@ function describeUnacknowledgedWrite({ loss }: LinkedViolation): string[] {
   return [`The value ${loss.trail.name} was read, but its write was never acknowledged.`];
 }
 
+const maxListedFiles = 9;
+
 /** Says where a lost value has been, if the recording shows it as text. */
 function describeTrail({ loss }: LinkedViolation): string[] {
   if (loss?.trail.isText !== true) return [];
-  const { name, files, receivers } = loss.trail;
-  const places = [...files].map(
-    ([node, paths]) => `${[...paths].slice(0, 3).join(', ')} on ${node}`,
-  );
+  const { name, writes, possibleWrites, receivers } = loss.trail;
   const reached = receivers.size === 0 ? '' : `, and sent to ${formatNodes([...receivers].sort())}`;
-  return [`The value ${name} was written to ${places.join('; ')}${reached}.`];
+  const possible = `Directly after its key, it also seems to have been written to ${listWrites(possibleWrites)}.`;
+  return [
+    `The value ${name} was written to ${listWrites(writes)}${reached}.`,
+    ...(possibleWrites.length > 0 ? [possible] : []),
+  ];
+}
+
+/** A program may write all its data again in every operation, so the list counts what lies between the first and the last. */
+function listWrites(writes: readonly TimedEvent[]): string {
+  const byFile = Map.groupBy(
+    writes,
+    ({ node, access }) => `${access?.path ?? 'a file'} on ${node}`,
+  );
+  const places = [...byFile].map(([place, own]) => {
+    const times = own.map(({ timeNs }) => formatSeconds(timeNs));
+    return times.length <= 2
+      ? `${place} at ${joinWithAnd([...new Set(times)])}`
+      : `${place} ${count(times.length)} times from ${String(times[0])} to ${String(times.at(-1))}`;
+  });
+  const hidden = places.length - maxListedFiles;
+  const rest = hidden > 0 ? [`and ${plural(hidden, 'more file')} (see timeline.log)`] : [];
+  return [...places.slice(0, maxListedFiles), ...rest].join('; ');
 }
 
 function showsLossOrDivergence({ finding, loss, scene: { examples } }: LinkedViolation): boolean {

@@ -10,7 +10,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 cannot be linearized
 
 The violation occurred after the write to /data/snap failed with ENOSPC.
-The value 55 was written to /data/log on n1.
+The value 55 was written to /data/log on n1 at 1.001 s.
 
 cause  stale read or lost write, after the write to /data/snap failed with ENOSPC
 call   on n1 at 1.500 s, the write to /data/snap failed with ENOSPC

@@ -10,7 +10,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 cannot be linearized
 
 The violation occurred after a failed sync of /data/log lost its data.
-The value 55 was written to /data/log on n1.
+The value 55 was written to /data/log on n1 at 1.001 s.
 The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
 cause  stale read or lost write, after a failed sync of /data/log lost its data

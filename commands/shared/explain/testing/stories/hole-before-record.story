@@ -13,7 +13,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 cannot be linearized
 
 The violation occurred after a power loss left zeros in place of unsynced bytes of /data/log.
-The value 55 was written to /data/log on n1.
+The value 55 was written to /data/log on n1 at 1.001 s.
 
 cause  stale read or lost write, after a power loss left zeros in place of unsynced bytes of /data/log
 debug  n1@1s

@@ -16,7 +16,7 @@ this one, and does not if they end before it. No fault came before it.
 
 The violation occurred after a power loss dropped unsynced bytes of /data/log.
 At least 2 keys have a violation, including key 8, key 7.
-The value 56 was written to /data/log on n1.
+The value 56 was written to /data/log on n1 at 1.101 s.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/log
 cause  lost write, after a power loss dropped unsynced bytes of /data/log

@@ -21,7 +21,7 @@ In the saved run, which the steps show, the records trace the violation to a lat
 The steps are those of the saved run. The run that has no later fault shows the failure differently:
 key 2: lost write.
 The violation occurred after a power loss dropped unsynced bytes of /data/log-*.
-The value 55 was written to /data/log-3 on n1.
+The value 55 was written to /data/log-3 on n1 at 1.001 s.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/log-*
 call   on n1 at 1.001 s, the write of 4 bytes at 12 to /data/log-3 was not durable when the power failed

@@ -17,7 +17,7 @@ n1 exited with code 1
 
 The replayed violation occurred after a power loss dropped the unsynced file /data/log.
 The reported violation occurred after one or more faults.
-The value 55 was written to /data/log on n1.
+The value 55 was written to /data/log on n1 at 1.001 s.
 If the system exits like this by design, declare it with `expectedExits` in the system file, or with
 --expected-exit.
 Also invalid: linearizable: not linearizable: key 3: stale read on n1: read → 1 began at 0.3000 s,

@@ -10,7 +10,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 cannot be linearized
 
 The violation occurred after a power loss dropped unsynced bytes of /data/odd.
-The value 2 was written to /data/odd on n1.
+The value 2 was written to /data/odd on n1 at 1.002 s.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/odd
 call   on n1 at 1.002 s, the write of 3 bytes at 0 to /data/odd was not durable when the power failed

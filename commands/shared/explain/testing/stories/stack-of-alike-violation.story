@@ -14,7 +14,7 @@ On n1 at 1.101 s, the write of 4 bytes at 4 to /data/log was not durable when th
 
 The violation occurred after a power loss dropped unsynced bytes of /data/log.
 At least 2 keys have a violation, including key 8, key 7.
-The value 56 was written to /data/log on n1.
+The value 56 was written to /data/log on n1 at 1.101 s.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/log
 cause  lost write, after a power loss dropped unsynced bytes of /data/log

@@ -8,7 +8,7 @@ not linearizable: key 7: stale read on n1: read → 54 began at 1.1000 s, but wr
    5. 1.2000 s  process 1: read → 55 on n1 (restarted at 0.200 s), ok after 4 ms; sees the write
 
 Evidence: read → 55 on n1 saw that write at 1.2040 s.
-The value 55 was written to /data/log on n1.
+The value 55 was written to /data/log on n1 at 1.001 s.
 2 faults came before the violation, but dtest found no evidence that a fault caused it.
 No fault had been active since 0.600 s.
 

@@ -10,7 +10,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 cannot be linearized
 
 The violation occurred after a power loss dropped unsynced bytes of /data/log.
-The value 55 was written to /data/log on n1.
+The value 55 was written to /data/log on n1 at 1.001 s.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/log
 call   on n1 at 1.001 s, the write of 9 bytes at 0 to /data/log was not durable when the power failed

@@ -9,7 +9,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 cannot be linearized
 
 The violation occurred after a node was restarted (ambush fault).
-The value 55 was written to /data/state on n1.
+The value 55 was written to /data/state on n1 at 1.001 s.
 
 cause  stale read or lost write, after a node was restarted (ambush fault)
 call   on n1 at 1.5004 s, the resizing of /data/state to 0 bytes removed the last copy of the value that dtest can find

@@ -10,7 +10,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 cannot be linearized
 
 The violation occurred after a power loss dropped unsynced bytes of /data/snap.
-The value 55 was written to /data/log, /data/next, /data/snap on n1.
+The value 55 was written to /data/log on n1 at 1.001 s; /data/next on n1 at 2.000 s.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/snap
 call   on n1 at 2.000 s, the write of 4 bytes at 0 to /data/next was not durable when the power failed
