@@ -95,6 +95,17 @@ describe('failovers without leader reports', () => {
     expect(exercised.notTried).toContainEqual(expect.stringContaining('not observable'));
   });
 
+  it('include a change of the leader before the first fault', () => {
+    const before = [accept('n1'), reject('n2'), accept('n2'), reject('n1')];
+    const exercised = summarize([...before, ...isolate('n2'), accept('n3')]);
+    expect(exercised).toMatchObject({ failovers: 2, failoverEvidence: 'acknowledged-writes' });
+  });
+
+  it('are not inferred from errors of nodes that take turns with writes', () => {
+    const before = [accept('n1'), accept('n2'), accept('n1'), reject('n1')];
+    expect(summarize([...before, ...isolate('n2'), accept('n3')]).failovers).toBe(0);
+  });
+
   it('are not missed in a system without a leader', () => {
     const exercised = summarize([accept('n1'), ...isolate('n1')], { hasNoLeader: true });
     expect(exercised.notTried.join()).not.toMatch(/failover|leader/);

@@ -78,27 +78,33 @@ export function findResponder({ node, raw }: OpEvent): NodeId | undefined {
 
 /**
  * Lists the nodes in the order in which they began to acknowledge writes. The list is empty unless,
- * before the first fault, one node acknowledged all writes and the others rejected or redirected them.
+ * before the first fault, one node at a time acknowledged writes and the others refused or redirected them.
  */
 function listWriters(history: History, reads: ReadonlySet<string>): Tenure[] {
   const tenures: Tenure[] = [];
-  /** In a split brain there are several. A node stays here until it rejects a write. */
-  const accepting = new Set<NodeId>();
+  /** In a split brain there are several. A node stays here until it turns a write down. */
+  const accepting = new Set<NodeId | undefined>();
   const contacted = new Set<NodeId | undefined>();
+  const hasOneWriter = (): boolean =>
+    accepting.size <= 1 && tenures.length > 0 && contacted.size > 1;
   let hasFaultBegun = false;
   for (const event of history.events()) {
-    hasFaultBegun ||= isFaultEvent(event);
-    if (isFaultEvent(event) || event.phase === 'invoke' || !isUpdate(event, reads)) continue;
+    if (isFaultEvent(event)) {
+      if (!hasFaultBegun && !hasOneWriter()) return [];
+      hasFaultBegun = true;
+      continue;
+    }
     const node = findResponder(event);
-    if (node === undefined) continue;
+    if (event.phase === 'invoke' || !isUpdate(event, reads) || node === undefined) continue;
     if (!hasFaultBegun) contacted.add(event.node);
-    if (event.phase === 'fail' && isError(event)) accepting.delete(node);
-    if (event.phase !== 'ok' || accepting.has(node)) continue;
+    if (node !== event.node) accepting.delete(event.node);
+    // A refusal may be indeterminate, but under a fault so is any timeout.
+    if (isError(event) && (event.phase === 'fail' || !hasFaultBegun)) accepting.delete(node);
+    if (event.phase !== 'ok') continue;
+    const isCurrent = node === tenures.at(-1)?.node;
+    if (accepting.has(node) && !isCurrent && !hasFaultBegun) return [];
+    if (!accepting.has(node) && !isCurrent) tenures.push({ timeNs: event.timeNs, node });
     accepting.add(node);
-    const previous = tenures.at(-1)?.node;
-    if (node === previous) continue;
-    if (hasFaultBegun === (previous === undefined)) return [];
-    tenures.push({ timeNs: event.timeNs, node });
   }
-  return contacted.size > 1 ? tenures : [];
+  return hasFaultBegun || hasOneWriter() ? tenures : [];
 }
