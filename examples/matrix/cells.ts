@@ -94,7 +94,7 @@ export const matrix: Readonly<Record<Row, Readonly<Record<Shape, Entry>>>> = {
       defect: 'permanent-eviction',
       guarantee: /^one leader remained.*reports no terms/,
       violation:
-        /^split brain: (?:.*; later, split brain: )?\d nodes claimed to lead after all faults were healed/,
+        /^split brain: (?!.*split brain).* claimed to lead (?:since .* )?after all faults were healed/,
     },
     standby: 'A standby without a port cannot be asked who leads.',
     keyless: 'An election has no keys in any shape.',

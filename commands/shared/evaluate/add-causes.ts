@@ -3,6 +3,7 @@ import type { NodeLog } from '../../../checkers/log-patterns.ts';
 import type { Plan, Results } from '../../../core/run/run.ts';
 import type { System } from '../../../core/system/system.ts';
 import { findExposure, findLoggedLines } from '../../../diagnosis/bugs/exposure.ts';
+import { classifyFailure } from '../../../diagnosis/failure-kind.ts';
 import { findCauses } from '../../../diagnosis/causes.ts';
 import type { Execution } from '../../../runner/execution.ts';
 import { readLabelNs } from '../../../runner/logs/line-times.ts';
@@ -54,5 +55,13 @@ function leadWithFirstBug(results: Results, history: History): Results {
   const [first] = violations;
   if (quoted === undefined || first === undefined) return results;
   const isBug = violations.some(({ id }) => id === formatViolationId(0, quoted));
-  return isBug ? results : { ...results, reason: `${first.summary}; later, ${results.reason}` };
+  if (isBug) return results;
+  // The runner and the workload `leader` both see a lasting split brain, and report it under one name.
+  const { checker, signature } = classifyFailure(results.verdict) ?? {};
+  const isSeenTwice =
+    first.kind === 'anomaly' && first.checker === checker && first.signature !== signature;
+  return {
+    ...results,
+    reason: isSeenTwice ? first.summary : `${first.summary}; later, ${results.reason}`,
+  };
 }
