@@ -350,6 +350,14 @@ describe('a page is not green if its command fails after a pass', () => {
     expect(await describeResult(kind, path)).toMatchObject({ valid: 'valid', exitCode });
   });
 
+  it('when replay cannot write --junit', async () => {
+    const line = `${await createPass('replay')} ${unwritable} --json`;
+    const { exitCode, stdout } = await executeInSubprocess(line);
+    const { runs } = JSON.parse(stdout) as { runs: { path: string }[] };
+    const colors = runs.map(({ path }) => findColor(path, 'report.html'));
+    expect([exitCode, ...new Set(colors)]).toEqual([255, 'unknown']);
+  });
+
   it('when compare cannot write --junit', async () => {
     const line = `${await createPass('compare')} ${unwritable} --html compared.html`;
     const { exitCode } = await executeInProcess(line);

@@ -7,6 +7,7 @@ import {
   createOrdinaryBuild,
 } from '../core/host/go-build.ts';
 import { UsageError } from '../core/failure.ts';
+import type { JsonObject } from '../core/json.ts';
 import type { Plan } from '../core/run/run.ts';
 import {
   type GoPackage,
@@ -21,6 +22,7 @@ import {
   createSimulatorBuild,
   needsDetectorBuild,
 } from '../worlds/simulator/go/build.ts';
+import { readRaceFlag } from '../worlds/simulator/go/race-detector.ts';
 import { buildGuest } from '../worlds/simulator/native/build.ts';
 import { type Build, buildInBackground } from '../core/host/go-command.ts';
 import { hasHost } from '../core/host/host-exchange.ts';
@@ -81,6 +83,24 @@ export function planRaceDetection(
   const maxStallMs = drawMaxStallMs(rngOf(seed, 'race stalls'), electionMs);
   const goroutines = { stallingLocks: stallingLocksOfDetector, maxStallMs };
   return { detectsRaces: true, ...(isDrawn && { goroutines }) };
+}
+
+/**
+ * Says why a run has looked for no data races. Only a simulated Go program does so by default, so any other run
+ * says it only for a bug file. dtest cannot tell whether a real process that it has not built has a detector.
+ */
+export function explainMissedRaces(
+  { world, watchesRaces }: Plan,
+  { launch }: System,
+  { missedRaces, hasRaceDetector }: JsonObject,
+): string | undefined {
+  if (typeof missedRaces === 'string') return missedRaces;
+  if (watchesRaces !== true || hasRaceDetector === true) return undefined;
+  const sources = listNodePackages(launch);
+  if (worldTraits[world].hasVirtualTime)
+    return sources.length === 0 ? 'no program was built with a race detector' : undefined;
+  const isPlain = sources.length > 0 && sources.every((each) => readRaceFlag(each) !== 'all');
+  return isPlain ? 'real nodes have the race detector only with GOFLAGS=-race' : undefined;
 }
 
 const progressIntervalMs = 10_000;

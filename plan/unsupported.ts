@@ -4,11 +4,12 @@ import { isAvailableIn } from '../core/faults/mechanisms.ts';
 import type { Plan } from '../core/run/run.ts';
 import { listFaultableRoles } from '../core/system/roles.ts';
 import type { System } from '../core/system/system.ts';
-import { type RecordEntry, createUntried } from '../core/verdict/obligations.ts';
+import { type RecordEntry, createUntried, raceDetection } from '../core/verdict/obligations.ts';
 import { toClientName } from '../systems/custom/clients/client-call.ts';
 import { hasUsersClient, listUnusedOperations } from './registry/further-workloads.ts';
 import { type Parts, getNemeses } from './registry/parts.ts';
 import { whyFaultUnsupported, whyWorldUnsupported } from './worlds/compatibility.ts';
+import { explainMissedRaces } from './program.ts';
 import { listUnaimedElections } from './aimed-elections.ts';
 
 /** Lists the default faults, operations and checks that a run does not include, with the reasons. */
@@ -40,7 +41,7 @@ export function listUnsupported(
         '--world sim has them, and repeats a run from its seed',
       ),
     );
-  const { networkFallback, networkRemedy, sharedMounts, sparedFiles, missedRaces } = facts;
+  const { networkFallback, networkRemedy, sharedMounts, sparedFiles } = facts;
   if (Array.isArray(sparedFiles)) faults.push(describeSparedFiles(sparedFiles.map(String)));
   if (typeof networkFallback === 'string' && plan.faults.some(({ kind }) => kind === 'partition')) {
     const remedy = typeof networkRemedy === 'string' ? `; ${networkRemedy}` : '';
@@ -61,11 +62,12 @@ export function listUnsupported(
   }
   // `rw` is the default workload only for a client that cannot run `register`.
   const lacksCas = workload.name === 'rw' && !system.driver.operations.includes('cas');
+  const missedRaces = explainMissedRaces(plan, system, facts);
   return [
     ...faults,
     ...(lacksCas ? [createUntried('cas', 'the client has no such operation')] : []),
     ...listUnsentOperations(plan, { system, workload }),
-    ...(typeof missedRaces === 'string' ? [createUntried('data races', missedRaces)] : []),
+    ...(missedRaces === undefined ? [] : [createUntried(raceDetection.name, missedRaces)]),
   ];
 }
 

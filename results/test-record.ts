@@ -25,7 +25,7 @@ export function createTestRecord(
   { dtest, hasListedOperations }: { readonly dtest: string; readonly hasListedOperations: boolean },
 ): TestRecord {
   // The bug files of a project change these, but not the run.
-  const { watchedLines: _, ...test } = plan;
+  const { watchedLines: _, watchesRaces: _races, ...test } = plan;
   return {
     format,
     schema: historySchema,

@@ -76,5 +76,7 @@ it('the shortest failing run of an experiment is the example, and can confirm a 
   ]);
   const fixed = await json<ReplayResult>('replay --set replication=sync --budget 3', path);
   expect(fixed).toMatchObject({ failures: 0, confirmation: { passes: 3 } });
+  // Three passes confirm no fix, so the page that the replay names is not green.
+  expect(read('store/latest', 'report.html')).toContain('class="verdict unknown"');
   expect((await dtest('shrink --budget 3', path)).exitCode).toBe(1);
 });

@@ -16,8 +16,9 @@ export function outputRemember(remembered: RememberResult): CommandOutcome {
   const { path, bug, isNew, runsToConfirm, confirmCommand, notes } = remembered;
   const { failures, times, flags } = bug.plan;
   const campaign = sumRecurrences(bug.campaigns);
+  // The counts leave out the seeds that avoided a known bug, which may be all that have failed.
   const inCampaign =
-    campaign.times === 0
+    campaign.failures === 0
       ? ''
       : `, against ${count(campaign.failures)} of ${count(campaign.times)} in the campaign`;
   const nemesis = String(flags.nemesis ?? 'default');

@@ -1,5 +1,5 @@
 import { findMissingBudget } from '../../commands/shared/bugs/confirmation.ts';
-import type { ReplayResult } from '../../commands/replay/replay.ts';
+import { type ReplayResult, revokeReplayPass } from '../../commands/replay/replay.ts';
 import type { RunResult } from '../../commands/shared/runs/run-result.ts';
 import { wilsonInterval } from '../../runner/verdict/confidence.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
@@ -73,6 +73,7 @@ export function createReplayOutcome(
     },
     renderJunit: (final) => renderReplayJunit(report, final),
     renderMarkdown: (final) => formatMarkdown(document, final),
+    revokePass: (final) => revokeReplayPass(runs, final),
     listNotices: () => (run === undefined ? [] : runNotices(run)),
   };
 }

@@ -33,6 +33,8 @@ export interface SavedLine {
   readonly hasDiffered?: true;
   /** Present if an experiment has shortened this run. It then stands for one bug of the seed's whole run. */
   readonly shortened?: ShortenedExample;
+  /** Set if the whole run of the seed has been removed. `path` is then that of a shortened one. */
+  readonly replacesWhole?: true;
 }
 
 /** Creates `<store>/campaign/<timestamp>/` and writes the plan to it. */

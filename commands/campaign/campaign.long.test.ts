@@ -1,4 +1,4 @@
-import { globSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -65,14 +65,15 @@ describe('campaign', () => {
         for (const task of current) if (task.action === 'saving') tasks.add(task);
       },
     });
-    // The first failure is saved and annotated, and so is the shortest run of its experiment.
-    expect([outcomes.invalid, bugs.length, tasks.size]).toEqual([4, 1, 4]);
-    const reports = globSync('*/2*/report.html', { cwd: own }).map((file) => join(own, file));
+    // The first failure is saved. The shortest run of its experiment is saved and annotated, and replaces it.
+    expect([outcomes.invalid, bugs.length, tasks.size]).toEqual([4, 1, 3]);
+    const reports = globSync('*/2*/test.json', { cwd: own }).map((file) =>
+      join(own, dirname(file), 'report.html'),
+    );
     const { path, seed } = bugs[0]!.example!;
-    expect(reports).toContain(join(path!, 'report.html'));
+    expect(reports.filter(existsSync)).toEqual([join(path!, 'report.html')]);
     const tests = await Promise.all(reports.map((file) => readTest(dirname(file))));
     expect(tests.map(({ plan }) => [plan.seed, plan.cut !== undefined]).sort()).toEqual([
-      [seed, false],
       [seed, true],
     ]);
   });

@@ -33,8 +33,12 @@ import type { LongestRecovery, Waiver } from '../../core/verdict/waiver.ts';
 export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error' | 'incomplete-run';
 
 /** A finding that did not decide the outcome of its run, or a warning. */
-export interface Remark extends Pick<FindingGroup, 'status' | 'kind' | 'excuse'> {
+export interface Remark extends Pick<FindingGroup, 'status' | 'kind'> {
   readonly reason: string;
+  /** Its excuse without values, nodes and times, by which runs are grouped. */
+  readonly excuse?: string;
+  /** Its excuse as the run has stated it. Absent if that is the same. */
+  readonly statedExcuse?: string;
 }
 
 /** A summary of one run, small enough to keep for a million runs. */
@@ -191,7 +195,7 @@ function listRemarks(ended: CompletedRun, nameNodes: (text: string) => string): 
     status: finding.status,
     kind: finding.cause,
     reason: formatFinding(finding),
-    ...(finding.status === 'excused' && { excuse: classifyReason(finding.excuse) }),
+    ...(finding.status === 'excused' && describeExcuse(finding.excuse, nameNodes)),
   }));
   const warnings = listOwnWarnings(results).map(({ summary, log }) => ({
     status: 'warning' as const,
@@ -204,6 +208,16 @@ function listRemarks(ended: CompletedRun, nameNodes: (text: string) => string): 
   return [...kinds.values()]
     .flatMap((group) => group.slice(0, 1))
     .map((each) => ({ ...each, reason: truncateReason(nameNodes(each.reason)) }));
+}
+
+function describeExcuse(
+  stated: string,
+  nameNodes: (text: string) => string,
+): Pick<Remark, 'excuse' | 'statedExcuse'> {
+  const excuse = classifyReason(stated);
+  return excuse === stated
+    ? { excuse }
+    : { excuse, statedExcuse: truncateReason(nameNodes(stated)) };
 }
 
 const emptyMetrics = { ok: 0, fail: 0, info: 0, faults: {}, virtualMs: 0, events: 0 } as const;

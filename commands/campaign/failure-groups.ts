@@ -97,7 +97,7 @@ export function createFailureGroups(): FailureGroups {
         select(status)
           .filter(({ kind }) => !groups.has(`${outcome} ${kind}`))
           .map((group) => {
-            const { excuse } = group;
+            const excuse = quoteExcuse(group);
             return {
               status,
               outcome,
@@ -124,6 +124,14 @@ function describeGroup(group: GroupState, commandOf: CommandOf): Omit<Group, 'ou
     };
   });
   return { kind, count, examples };
+}
+
+/** The excuse of a group has lost its numbers and its nodes, even within a path, so its smallest run speaks for it. */
+function quoteExcuse(group: GroupState): string | undefined {
+  const [line] = group.smallest;
+  const stated = line && findRemark(group, line)?.statedExcuse;
+  if (stated === undefined) return group.excuse;
+  return group.count > 1 ? `${stated}, or the like` : stated;
 }
 
 function findRemark({ category, kind, excuse }: GroupState, line: ResultLine): Remark | undefined {

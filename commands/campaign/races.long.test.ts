@@ -1,9 +1,11 @@
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { bin } from '../../cli/testing/installation.ts';
 import { isLinux } from '../../core/host/platform.ts';
+import type { BugSummary } from '../../core/run/bug-summary.ts';
+import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { isArm64 } from '../../worlds/simulator/linux/abi.ts';
@@ -70,5 +72,34 @@ describe.skipIf(!isLinux() || isArm64 || !isInstalled('go'))('a campaign of a Go
     const both = await runCampaign('requests,size');
     expect(both.exitCode).toBe(1);
     expect(both.titles).toContain('data race in main.serve `size += len(value)`');
+  });
+
+  it('tests a fixed race only with the detector', async () => {
+    const file = 'dtest-bugs/race.json';
+    const identity = { failure: 'data race in main.serve `requests++`' };
+    const flags = { time: '2s', nemesis: 'none' };
+    const plan = { workload: 'rw', flags, failures: 9, times: 10 };
+    const bug = { schema: 2, title: 'race', status: 'fixed', identity, plan, campaigns: [] };
+    rmSync(join(cwd, 'dtest-bugs'), { recursive: true, force: true });
+    mkdirSync(join(cwd, 'dtest-bugs'));
+    writeFileSync(
+      join(cwd, file),
+      JSON.stringify({ ...bug, system: './dtest.system.mjs', settings: {} }),
+    );
+    const blind = await dtest(
+      'requests',
+      ['replay', file, '--system', './dtest.system.mjs'],
+      '-race=false',
+    );
+    expect(blind.stdout + blind.stderr).toContain('data race, because GOFLAGS has -race=false');
+    expect(blind.exitCode).toBe(2);
+
+    const args = 'campaign --seeds 4 --time 2s --nemesis none --swarm off --json'.split(' ');
+    const test = async (races: string, goFlags?: string): Promise<BugSummary | undefined> =>
+      (JSON.parse((await dtest(races, args, goFlags)).stdout) as CampaignSummary).bugs[0];
+    expect(await test('none')).toMatchObject({ status: 'fixed', regression: { passes: 1 } });
+    const untested = await test('requests', '-race=false');
+    expect(untested).toMatchObject({ status: 'fixed', notTested: 'GOFLAGS has -race=false' });
+    expect(untested).not.toHaveProperty('regression');
   });
 });

@@ -16,7 +16,7 @@ import type { Planner } from './combinations.ts';
 import type { CampaignLimits } from './campaign-stop.ts';
 import { type CampaignChoices, campaignPlanOptions } from './options.ts';
 import { formatQueueAddress, parseQueueUrl } from './queue/queue-url.ts';
-import { type SavedProgress, restoreProgress } from './saved-progress.ts';
+import { type CompletedRuns, type SavedProgress, restoreProgress } from './saved-progress.ts';
 import {
   assertSameProgram,
   createSavedPlanner,
@@ -25,7 +25,9 @@ import {
 } from './saved-planners.ts';
 import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
 import { type SeedRange, countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
-import { countIncludedRuns } from './seed-shares.ts';
+import type { SimulationJob } from './pool.ts';
+import type { RunId } from './run-order.ts';
+import { countIncludedRuns, includesRun } from './seed-shares.ts';
 import { type Shard, parseShard } from './shard.ts';
 import { assertUnmasked } from '../../plan/masked-settings.ts';
 import { copyCode, saveCode } from './code-coverage.ts';
@@ -63,6 +65,26 @@ export function countRunsPerCombination({ seeds, shard, planners }: Scope): read
 
 export function countRuns(scope: Scope): number {
   return countRunsPerCombination(scope).reduce((sum, each) => sum + each, 0);
+}
+
+/**
+ * Yields the jobs that are not `done`, seed by seed across all combinations, so that an interrupted
+ * campaign has sampled each of them.
+ */
+export function* iterateJobs(
+  { seeds, shard, planners }: Scope,
+  done?: CompletedRuns,
+): Generator<SimulationJob & RunId> {
+  let seedAt = 0;
+  for (const seed of iterateSeeds(seeds)) {
+    for (const [combination, planner] of planners.entries()) {
+      const run = { combination, seed };
+      const placed = { position: combination, share: planner.combination.share };
+      if (!includesRun(shard, placed, { seed, seedAt }) || done?.has(run) === true) continue;
+      yield { ...run, plan: planner.planFor(seed) };
+    }
+    seedAt++;
+  }
 }
 
 /**

@@ -48,6 +48,7 @@ export function restoreProgress(
   const firsts = new Map<number, ResultLine>();
   const savedRuns = new Map<string, SavedLine>();
   for (const each of saved) {
+    if (each.replacesWhole === true) bugs.markWholeRemoved(each);
     if (each.shortened === undefined) savedRuns.set(runKey(each), each);
     else bugs.markShortened(each, each.shortened, each.path);
   }

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BugExperiment } from '../shared/experiment/save-experiment.ts';
 import { getNodeKind, worldTraits } from '../../core/cluster/world-traits.ts';
+import { removeOwnDirectory } from '../../core/host/files.ts';
 import type { Plan, RunCut } from '../../core/run/run.ts';
 import type { ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
 import { type SavedLine, openCampaignJournal, savedFile } from './campaign-directory.ts';
@@ -162,6 +163,26 @@ export class FailureSaver implements AsyncDisposable {
     bugs.markShortened(line, shortened, saved.path);
     await this.report(line, saved.path, [{ bugNumber: at + 1, experiment: own }]);
     await this.#publish();
+    return true;
+  }
+
+  /**
+   * Removes a whole run that its shortened ones have replaced as the example of every bug. Resolves with whether it
+   * has. A run from before a resume stays, because a summary may have named it.
+   */
+  async removeWhole(line: ResultLine, path: string): Promise<boolean> {
+    const { bugs, groups } = this.#options;
+    const examples = bugs.listGroups().flatMap(({ saved }) => saved.slice(0, 1));
+    const [, shortened] = examples.find(([each]) => each.whole?.line === line) ?? [];
+    const isNeeded = examples.some(([, each]) => each === path);
+    if (shortened === undefined || isNeeded || !this.wholeRuns.has(path)) return false;
+    const { combination, seed } = line;
+    this.#journal.append({ combination, seed, path: shortened, replacesWhole: true });
+    bugs.markWholeRemoved(line);
+    groups.saved(line, shortened);
+    this.#drafts.delete(path);
+    await this.#publish();
+    await removeOwnDirectory(path);
     return true;
   }
 

@@ -5,21 +5,19 @@ import type { PoolSize } from '../shared/executor/paying-threads.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { examineBugs } from './bugs/examine-bugs.ts';
 import { saveRates } from './bugs/save-rates.ts';
-import { listTestsOf, testFixedBugs } from './bugs/test-fixed-bugs.ts';
+import { listRegressionTests } from './bugs/regressions.ts';
+import { testFixedBugs } from './bugs/test-fixed-bugs.ts';
 import type { QueuedRuns } from './queue/queued-runs.ts';
-import type { RunId } from './run-order.ts';
-import { type CompletedRuns, assertReproducible } from './saved-progress.ts';
+import { assertReproducible } from './saved-progress.ts';
 import { completeEnding, createCampaignStop } from './campaign-stop.ts';
-import { type CampaignRequest, countRuns, countRunsPerCombination } from './request.ts';
-import { openFailureSaver } from './saver.ts';
-import { iterateSeeds } from './seeds.ts';
-import { includesRun } from './seed-shares.ts';
 import {
-  type RunPool,
-  type SimulationJob,
-  createClusterPool,
-  createSimulatorPool,
-} from './pool.ts';
+  type CampaignRequest,
+  countRuns,
+  countRunsPerCombination,
+  iterateJobs,
+} from './request.ts';
+import { openFailureSaver } from './saver.ts';
+import { type RunPool, createClusterPool, createSimulatorPool } from './pool.ts';
 import { summarizeCampaign } from './summarize.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { addCodeCoverage } from './code-coverage.ts';
@@ -126,7 +124,7 @@ export async function simulateSeeds(
     bugs,
     unconfirmed,
     regressions,
-    regressionTests: listTestsOf(request),
+    regressionTests: listRegressionTests(bugs.scopes, request.shard),
     workers: remote === null ? pool.countWorkers() : countThreads(remote.workers()),
     totals: countRunsPerCombination(request),
     elapsedMs: earlierMs + timeLimit.elapsedMs,
@@ -250,29 +248,9 @@ async function runRemaining(
     const executors = { pool: localPool, stop, timeLimit, unwritten, onUnconfirmed };
     await testFixedBugs(request, executors, progress).catch(stop.fail);
     const options = { signal: stop.signal, ...intake.listeners };
-    await pool.simulateAll(remainingJobs(request, done), options).catch(stop.fail);
+    await pool.simulateAll(iterateJobs(request, done), options).catch(stop.fail);
     await intake.confirmations.finished().catch(stop.fail);
     if (saver.pending() > 0) onProgress?.({ phase: 'saving', pending: saver.pending() });
     await saver.finished().catch(stop.fail);
   });
-}
-
-/**
- * Yields jobs seed by seed across all combinations, so that an interrupted campaign has sampled
- * each of them.
- */
-function* remainingJobs(
-  { seeds, shard, planners }: CampaignRequest,
-  done: CompletedRuns,
-): Generator<SimulationJob & RunId> {
-  let seedAt = 0;
-  for (const seed of iterateSeeds(seeds)) {
-    for (const [combination, planner] of planners.entries()) {
-      const run = { combination, seed };
-      const placed = { position: combination, share: planner.combination.share };
-      if (!includesRun(shard, placed, { seed, seedAt }) || done.has(run)) continue;
-      yield { ...run, plan: planner.planFor(seed) };
-    }
-    seedAt++;
-  }
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { classifyReason } from '../../diagnosis/failure-kind.ts';
 import { createFailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import { Tally, listBuckets } from './tally.ts';
@@ -98,6 +99,26 @@ describe('createFailureGroups', () => {
     ).toEqual([
       [2, 30, '--seed 2'],
       [1, 90, '--seed 1'],
+    ]);
+  });
+
+  it('quotes the excuse of a run, whose paths are whole', () => {
+    const groups = createFailureGroups();
+    const excused = (seed: number): ResultLine => {
+      const statedExcuse = `a write to /data/n${seed}/log failed`;
+      const excuse = classifyReason(statedExcuse);
+      const finding = {
+        status: 'excused',
+        kind: 'exit',
+        reason: '',
+        excuse,
+        statedExcuse,
+      } as const;
+      return line(seed, { otherFindings: [finding] });
+    };
+    for (const seed of [2, 1]) groups.add(excused(seed));
+    expect(groups.listOthers(commandOf)).toMatchObject([
+      { count: 2, excuse: 'a write to /data/n1/log failed, or the like' },
     ]);
   });
 

@@ -104,7 +104,7 @@ export async function measureBug(
     earlierFaults: listDistinctFaults(subject),
     getNeeds: () => needs ?? [],
     run: (plan, upcoming) => showsBug(plan, upcoming).then(() => onRun('measuring', measured)),
-    createPlanner: (flags) => tryCreatePlanner(flags, parts, signal),
+    createPlanner: (flags) => tryCreatePlanner(flags, subject, signal),
     budget,
   });
   return { measured, needs, notes: otherBugs.listNotes() };
@@ -134,11 +134,11 @@ function listDistinctFaults({ saved, bug }: Subject): readonly string[] {
 
 async function tryCreatePlanner(
   flags: PlanFlags,
-  parts: Parts,
+  { parts, bug }: Subject,
   signal: AbortSignal | undefined,
 ): Promise<SeedPlanner | undefined> {
   try {
-    return await createSeedPlanner(flags, parts, { signal });
+    return await createSeedPlanner(flags, parts, { signal, bug });
   } catch (error) {
     if (error instanceof UsageError) return undefined;
     throw error;
@@ -163,6 +163,7 @@ async function prepareCandidates(
       const planFor = await createSeedPlanner(each.flags, parts, {
         signal: progress.signal,
         onNote,
+        bug,
       });
       candidates.push({ ...each, planFor });
     } catch (error) {

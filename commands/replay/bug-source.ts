@@ -46,7 +46,7 @@ export async function openBug(
     world: world.name,
   };
   const parts = resolveParts(file.plan.workload, system);
-  const planner = await createSeedPlanner(flags, parts, progress);
+  const planner = await createSeedPlanner(flags, parts, { ...progress, bug: file });
   const plan = planner(file.plan.seed ?? 0);
   assertUnmasked(plan.settings);
 

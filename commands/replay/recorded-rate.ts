@@ -96,7 +96,7 @@ function fromPlan(measured: MeasuredPlan, from: RateSource, context: RateContext
     countsRepetitions: false,
     async preparePlans() {
       const flags = withSettings(measured.flags, options.set ?? []);
-      const quiet = { signal: progress.signal };
+      const quiet = { signal: progress.signal, bug: context.followed.bug };
       const planner = await createSeedPlanner(flags, source.parts, quiet);
       assertPlanTrusted(planner(0), source, options);
       return (turn) => planner(firstNewSeed + turn);

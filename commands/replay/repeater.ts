@@ -1,7 +1,7 @@
 import type { Plan } from '../../core/run/run.ts';
 import { plural } from '../../reports/format.ts';
 import { writeRates } from '../shared/bugs/campaign-rates.ts';
-import { watchLogLines } from '../shared/bugs/project-bugs.ts';
+import { watchBugs } from '../shared/bugs/project-bugs.ts';
 import { listReplayObligations } from '../../plan/obligations.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
 import { type RunResult, cleanAndRun } from '../shared/runs/run-result.ts';
@@ -85,7 +85,7 @@ export function createRepeater(
 /** Gives a plan the system file as it is now, and the log lines that tell the project's bugs apart. */
 export function completePlan(plan: Plan, { parts: { system }, followed }: ReplaySource): Plan {
   const bugs = followed === undefined ? [] : [followed.bug, ...followed.remembered];
-  return watchLogLines({ ...plan, ...(system.file && { systemFile: system.file }) }, bugs);
+  return watchBugs({ ...plan, ...(system.file && { systemFile: system.file }) }, bugs);
 }
 
 function describePlan({ operations, faults, seed, world }: Plan): string {

@@ -36,7 +36,13 @@ import {
   isConfirmed,
 } from '../shared/bugs/confirmation.ts';
 import { isForeignHistory } from '../../results/kinds.ts';
-import { exitCodeAfterFailedWrite, exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
+import { revokeRunPass } from '../shared/runs/saved-run.ts';
+import {
+  type Outcome,
+  exitCodeAfterFailedWrite,
+  exitCodeOf,
+  exitCodes,
+} from '../../core/verdict/exit-codes.ts';
 import { openCopiedHistory } from './copied-history.ts';
 import { openFile } from './history-source.ts';
 import { type ReplayChoices, findHistoryOption, replayOptions } from './options.ts';
@@ -153,9 +159,13 @@ async function replayInWorld(
   notes.push(...describeSearch(source, valid, check), ...(bugs?.notes ?? []));
   if (valid === 'valid' && check && isConfirmed(check.confirmation))
     notes.push(...(await markAsFixed(source)));
+  const exitCode = chooseExitCode(valid, runs);
+  // The summary names the page of the first run, which must not look like a confirmed fix.
+  if (valid === 'unknown' && reason !== undefined)
+    notes.push(...(await revokeReplayPass(runs.slice(0, 1), { exitCode, reason })));
   return {
     valid,
-    exitCode: chooseExitCode(valid, runs),
+    exitCode,
     ...(reason !== undefined && { reason }),
     times,
     failures,
@@ -169,6 +179,17 @@ async function replayInWorld(
     notes,
     runs,
   };
+}
+
+/** Saves in the runs that have passed that their replay has not. Resolves with the write errors. */
+export async function revokeReplayPass(
+  runs: readonly RunResult[],
+  outcome: Outcome,
+): Promise<readonly string[]> {
+  const problems: string[] = [];
+  for (const { run, exitCode } of runs)
+    if (exitCode === exitCodes.valid) problems.push(...(await revokeRunPass(run, outcome)));
+  return problems;
 }
 
 function chooseExitCode(valid: Validity, runs: readonly RunResult[]): number {
@@ -225,8 +246,8 @@ function describeRepetition(
   isAnotherRun: boolean,
 ): RepetitionFacts {
   const { followed } = source;
-  const outcome = followed && judgeRun(run, followed).kind;
-  const own = outcome === 'doubt' || outcome === 'inconclusive' ? 'unknown' : run.valid;
+  const outcome = followed && judgeRun(run, followed);
+  const own = outcome !== undefined && 'reason' in outcome ? 'unknown' : run.valid;
   return {
     valid: isPass(source, run, isAnotherRun) ? 'valid' : own,
     reason: run.reason,
@@ -235,14 +256,17 @@ function describeRepetition(
   };
 }
 
-/** The runs of such a replay are listed as invalid, which would not explain its verdict. */
+/** The runs of such a replay are listed as valid or invalid, which would not explain its verdict. */
 function explainHiddenBug(
   { followed }: ReplaySource,
   runs: readonly RunResult[],
 ): string | undefined {
   if (followed === undefined) return undefined;
-  for (const run of runs.filter(({ valid }) => valid === 'invalid')) {
+  for (const run of runs) {
     const outcome = judgeRun(run, followed);
+    if (outcome.kind === 'undetectable')
+      return `no run can show the saved data race, because ${outcome.reason}`;
+    if (run.valid !== 'invalid') continue;
     if (outcome.kind === 'inconclusive')
       return `the saved failure did not recur, but ${outcome.reason}`;
     if (outcome.kind === 'doubt' && outcome.reason !== run.reason) return outcome.reason;

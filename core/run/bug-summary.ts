@@ -97,6 +97,8 @@ export interface RegressionSummary {
   readonly chance: number;
   /** The runs that failed in a way that fits both this bug and a known one. Absent if there were none. */
   readonly ambiguousRuns?: number;
+  /** Set if its run had less time or a lower rate than its plan, whose single run would have exceeded the budget. */
+  readonly isReduced?: true;
   /** Why it ended early, unless that was for a bug or for lack of time. */
   readonly problem?: string;
 }

@@ -109,6 +109,8 @@ export interface Plan {
   readonly logViolations?: readonly string[];
   /** The log lines that bug files name. The results say which of them occurred, and the run is the same without them. */
   readonly watchedLines?: readonly string[];
+  /** Set if a bug file names a data race. The results then say whether a detector was missing, and the run is the same without it. */
+  readonly watchesRaces?: true;
   /** Whether the run ends at the first violation. Default: false. */
   readonly failFast?: boolean;
   /** Whether the workload ends soon after a violation that nothing later can excuse. Default: false. */

@@ -35,6 +35,9 @@ export interface RecordEntry extends Obligation {
   readonly explanation?: string;
 }
 
+/** A run lists this if it had no race detector. */
+export const raceDetection = { kind: 'situation', name: 'data races' } as const;
+
 /** Identifies an entry within a record, and across the records of several runs. */
 export function getObligationId({ kind, name }: Pick<Obligation, 'kind' | 'name'>): string {
   return `${kind} ${name}`;

@@ -1,9 +1,11 @@
 // What one more run says about the bug that a search looks for.
 import { sameData } from '../../core/collections/same-data.ts';
+import type { Results } from '../../core/run/run.ts';
+import { listOpen, raceDetection } from '../../core/verdict/obligations.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
 import type { Bug } from '../../core/verdict/bug.ts';
-import { isDoubt } from './identity.ts';
+import { isDataRace, isDoubt } from './identity.ts';
 import {
   type BugPattern,
   type RememberedBug,
@@ -36,24 +38,29 @@ export interface Attempt {
   readonly isComplete: boolean;
   /** Whether a check or the run itself could not finish, so that it may have had any bug. */
   readonly hasGap: boolean;
+  /** Why it looked for no data races, as a clause. */
+  readonly missedRaces?: string | undefined;
 }
 
 /**
  * A run that shows only other, known bugs has `passed` if it would have shown the target too. It is
- * `inconclusive` otherwise, and so is a run without a verdict and without a doubt.
+ * `inconclusive` otherwise, and so is a run without a verdict and without a doubt. The target is
+ * `undetectable` if the run lacked its detector, which further runs would not change.
  */
 export type AttemptOutcome =
   | { readonly kind: 'recurred' | 'other-bug' | 'passed' }
-  | { readonly kind: 'doubt' | 'inconclusive'; readonly reason: string };
+  | { readonly kind: 'doubt' | 'inconclusive' | 'undetectable'; readonly reason: string };
 
-export function summarizeAttempt(results: Judged): Attempt {
-  const { valid, findings = [] } = results;
+export function summarizeAttempt(results: Judged & Pick<Results, 'exercised'>): Attempt {
+  const { valid, findings = [], exercised } = results;
+  const open = listOpen(exercised?.obligations ?? []);
   return {
     valid,
     reason: explainVerdict(results),
     bugs: listBugsAndDoubts(results).map(toShownBug),
     isComplete: isCheckedInFull(results),
     hasGap: findings.some(({ status, kind }) => status === 'doubt' && kind === 'incomplete-check'),
+    missedRaces: open.find(({ name }) => name === raceDetection.name)?.reason,
   };
 }
 
@@ -85,6 +92,8 @@ export function judgeAttempt(attempt: Attempt, target: Target): AttemptOutcome {
     return { kind: 'other-bug' };
   if (unknown.length > 0 || attempt.hasGap)
     return { kind: 'doubt', reason: undecided.find((each) => each !== undefined) ?? reason };
+  if (isDataRace(target.bug) && attempt.missedRaces !== undefined)
+    return { kind: 'undetectable', reason: attempt.missedRaces };
   if (valid === 'unknown') return { kind: 'inconclusive', reason };
   const hiding = bugs.find((bug) => !attempt.isComplete || mayHide(bug, target.bug));
   return hiding === undefined ? { kind: 'passed' } : describeHiding(hiding);

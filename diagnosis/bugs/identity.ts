@@ -51,6 +51,11 @@ export function isDoubt({ identity }: Pick<Bug, 'identity'>): boolean {
   return identity.judgment !== undefined;
 }
 
+/** Whether only a race detector can show a bug. */
+export function isDataRace({ identity }: Pick<Bug, 'identity'>): boolean {
+  return identity.failure.startsWith(signatures.detectorReport('data race'));
+}
+
 /** Whether clients or replicas saw something wrong. Once the state is wrong, more of those follow. */
 export function isWrongResult({ kind }: CauseViolation): boolean {
   return [

@@ -125,7 +125,7 @@ export function describeCoverage(bug: BugPattern & Pick<BugSummary, 'status'>): 
   if (status === 'open') {
     const why = coversEveryWrongResult(bug)
       ? 'it needs no particular fault, so an excuse would hide every wrong result'
-      : 'it has not been seen again';
+      : 'a file excuses a bug only after dtest remember has repeated it';
     return `nothing, and campaigns fail until you fix it: ${why}`;
   }
   if (status !== 'known' && coversEveryWrongResult(bug)) return 'only the runs of its own plan';
@@ -210,6 +210,8 @@ export function describeRegression(bug: BugSummary): string | undefined {
       : plural(passes, 'run');
   if (ambiguousRuns !== undefined)
     return `its plan passed ${runs}, but ${count(ambiguousRuns)} more failed with the symptom of a known bug, and may be its return`;
+  if (regression.isReduced === true)
+    return `its plan passed ${runs}, but with less time or load to fit the budget, so it may have missed its return`;
   if (chance === 1)
     return `its plan passed ${runs}, but its rate is unknown, so they may have missed its return`;
   return `its plan passed ${runs}, which miss its return with a probability ${formatChance(chance)}`;

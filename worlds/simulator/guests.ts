@@ -56,7 +56,7 @@ export function createGuests(
     : explainMissedRaces(listNodePackages(launch));
   const missedRaces = reason !== undefined && { missedRaces: reason };
   return {
-    facts: go === undefined ? {} : { go: buildForSimulator(go).version, ...missedRaces },
+    facts: { ...(go && { go: buildForSimulator(go).version }), ...missedRaces },
     collectFacts: () => ({ ...programFiles.toFacts(), ...inputs.toFacts(), ...limits.toFacts() }),
     createClientGuest,
     getGuest: (id) => inputs.watch(createNode(id)),

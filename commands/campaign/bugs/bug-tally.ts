@@ -74,6 +74,7 @@ export class BugTally {
   /** For a run of a regression test, the file of that test. */
   readonly #testOf = new WeakMap<ResultLine, BugFile | undefined>();
   readonly #shortened = new Map<string, readonly [ShortenedExample, path: string]>();
+  readonly #removed = new Set<string>();
   readonly #seen = new Set<string>();
 
   constructor(scopes: readonly CampaignScope[]) {
@@ -131,6 +132,10 @@ export class BugTally {
     this.#shortened.set(formatPlace(run, example.wholeNumber), [example, path]);
   }
 
+  markWholeRemoved(run: RunId): void {
+    this.#removed.add(formatPlace(run));
+  }
+
   hasOnlyKnownBugs(line: ResultLine): boolean {
     return assessKnownBugs(line, this.#getScope(line).remembered).kind === 'known-bugs';
   }
@@ -182,16 +187,19 @@ export class BugTally {
         ...group,
         saved: group.saved
           .toSorted(([one], [other]) => byMildness(one, other))
-          .flatMap((saved) => [...this.#findShortened(saved[0]), saved]),
+          .flatMap((saved) => this.#applyExperiment(saved)),
       }))
       .sort((one, other) => byMildness(one.mildest, other.mildest));
   }
 
-  #findShortened(whole: Occurrence): BugGroup['saved'] {
+  /** A shortened run stands for the whole one, which may have been removed since. */
+  #applyExperiment([whole, wholePath]: BugGroup['saved'][number]): BugGroup['saved'] {
+    if (whole.command !== undefined) return [[whole, wholePath]];
     const found = this.#shortened.get(formatPlace(whole.line, whole.bugNumber));
-    if (found === undefined || whole.command !== undefined) return [];
+    if (found === undefined)
+      return this.#removed.has(formatPlace(whole.line)) ? [] : [[whole, wholePath]];
     const [{ wholeNumber: _, bugNumber, ...shown }, path] = found;
-    return [[{ ...whole, bugNumber, bug: { ...whole.bug, ...shown } }, path]];
+    return [[{ ...whole, bugNumber, bug: { ...whole.bug, ...shown }, whole }, path]];
   }
 
   #addOccurrences(line: ResultLine, command: string | undefined): Map<GroupState, Occurrence> {
@@ -266,7 +274,7 @@ function createGroup(
   };
 }
 
-function formatPlace({ combination, seed }: RunId, bugNumber: number): string {
+function formatPlace({ combination, seed }: RunId, bugNumber = 0): string {
   return `${combination} ${seed} ${bugNumber}`;
 }
 

@@ -1,7 +1,7 @@
 // Runs the experiment of `diagnosis/experiment/` on the example of each new bug, after the last seed.
 //
 // The result is kept in the saved run, from which every summary reads it. It is true of the shortest failing
-// run, so that becomes the example if it shows another violation than the whole one. The example of merged shards is
+// run, so that replaces the whole one if it shows another violation. The example of merged shards is
 // the example of one shard, and the experiment is deterministic, so they say the same as one machine,
 // unless it has run out of time.
 import { forEachConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';
@@ -32,7 +32,7 @@ export interface Examination {
   readonly bugs: BugTally;
   readonly planners: readonly Planner[];
   readonly pool: ExperimentPool;
-  readonly saver: Pick<FailureSaver, 'wholeRuns' | 'report' | 'saveShortest'>;
+  readonly saver: Pick<FailureSaver, 'wholeRuns' | 'report' | 'saveShortest' | 'removeWhole'>;
   readonly workers: number;
   /** Once it has aborted, no further run begins, and each experiment keeps what it has shown. */
   readonly signal: AbortSignal;
@@ -93,14 +93,11 @@ export async function examineBugs(examination: Examination): Promise<void> {
       experiments.push(...(await examine(group)));
       progress.done++;
     }
-    const example = ofRun[0]?.saved[0];
-    if (example !== undefined && experiments.length > 0)
-      await saver.report(
-        example[0].line,
-        example[1],
-        experiments,
-        experiments.some(({ isReplaced }) => !isReplaced),
-      );
+    const [example, path] = ofRun[0]?.saved[0] ?? [];
+    if (example === undefined || path === undefined || experiments.length === 0) return;
+    if (await saver.removeWhole(example.line, path)) return;
+    const needsStacks = experiments.some(({ isReplaced }) => !isReplaced);
+    await saver.report(example.line, path, experiments, needsStacks);
   });
 }
 

@@ -9,6 +9,8 @@ export interface Occurrence {
   readonly line: ResultLine;
   /** Present if the run belongs to a regression test, and not to the combination that its line names. */
   readonly command?: string | undefined;
+  /** Present if an experiment has shortened the run. It is how the bug showed before that. */
+  readonly whole?: Occurrence;
 }
 
 /** How a bug of a run shows in the shortest failing run of its experiment. */

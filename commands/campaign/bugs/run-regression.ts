@@ -1,12 +1,6 @@
 import { createBudget } from '../../../plan/options/budget.ts';
-import { planSearch } from '../../shared/bugs/project-bugs.ts';
 import { runUntilPassed } from '../../shared/bugs/run-until-passed.ts';
-import { type SeedPlanner, createSeedPlanner, withSettings } from '../../shared/bugs/seed-plan.ts';
 import { formatRunCommand } from '../../../plan/command-line.ts';
-import { loadParts } from '../../../plan/registry/parts.ts';
-import { assertValuesTrusted, queueOrigin } from '../../shared/saved-data/trust.ts';
-import { UsageError } from '../../../core/failure.ts';
-import { rngOf } from '../../../core/math/rng.ts';
 import type { Plan } from '../../../core/run/run.ts';
 import {
   type Attempt,
@@ -14,6 +8,7 @@ import {
   describeHiding,
   judgeAttempt,
 } from '../../../diagnosis/bugs/attempts.ts';
+import { getObligationId, raceDetection } from '../../../core/verdict/obligations.ts';
 import { isKnown } from '../../../diagnosis/bugs/matching.ts';
 import { findCommonestReason } from '../../../diagnosis/failure-kind.ts';
 import { type Digest, listDigestBugsAndDoubts } from '../digest.ts';
@@ -22,17 +17,15 @@ import type { UnconfirmedLine } from '../unconfirmed.ts';
 import { needsRepetition } from '../confirmation.ts';
 import { createResultLine } from '../result-line.ts';
 import { listDoubtKinds } from './known-runs.ts';
+import type { PlannedTest } from './plan-regressions.ts';
 import type { RegressionLine, RegressionTest } from './regressions.ts';
 
 export interface RegressionContext {
   readonly pool: RunPool;
   /** How many runs the pool executes at once. */
   readonly workers: number;
-  /** The campaign's first seed. A nightly campaign with new seeds thus gets new ones here too. */
-  readonly firstSeed: number;
   /** Where to save a run with a finding. Absent with `--save 0`. */
   readonly store: string | undefined;
-  readonly trustValues: boolean;
   readonly signal: AbortSignal;
   /** Whether the time limit has room for more than the first pass of a test. */
   readonly hasTime: () => boolean;
@@ -46,14 +39,13 @@ const maxRunsPerPass = 10;
 
 /** Runs the plan of a fixed bug. Resolves with undefined if the signal ended the test first. */
 export async function runRegressionTest(
-  test: RegressionTest,
+  test: PlannedTest,
   context: RegressionContext,
 ): Promise<RegressionLine | undefined> {
-  const { key, share, file, scope } = test;
+  const { key, share, planTurn, isReduced, file, scope } = test;
   const { pool, workers, signal, hasTime, onProgress } = context;
-  const planFor = await createPlanner(test, context);
-  const base = rngOf(context.firstSeed, 'regression').int(0, 2 ** 31);
   let kept: Promise<RegressionLine['suspect']> | undefined;
+  let notTested: string | undefined;
   let searchedRuns = 0;
   let ambiguousRuns = 0;
   const attempt = async (plan: Plan): Promise<AttemptOutcome | undefined> => {
@@ -70,18 +62,13 @@ export async function runRegressionTest(
           ambiguousRuns++;
         }
         if (outcome.kind === 'passed') searchedRuns++;
+        else if (outcome.kind === 'undetectable') notTested ??= outcome.reason;
         else if (outcome.kind !== 'inconclusive')
           kept ??= keepSuspect(test, { plan, digest, searchedRuns }, context);
       },
     });
     return outcome;
   };
-  // If the fix was simply reverted, the remembered seed fails at once.
-  const planTurn = (turn: number): Plan =>
-    planSearch(planFor(turn === 1 ? (file.plan.seed ?? base) : base + turn), {
-      bug: file,
-      remembered: scope.remembered,
-    });
   const budget = createBudget(String(share), signal);
   const shared = await runUntilPassed({
     planTurn,
@@ -102,33 +89,17 @@ export async function runRegressionTest(
           needed: 1,
           budget: createBudget(String(maxRunsPerPass), signal),
         });
-  const line = { key, passes, ...(ambiguousRuns > 0 && { ambiguousRuns }) };
+  const line = {
+    key,
+    passes,
+    ...(isReduced && { isReduced }),
+    ...(ambiguousRuns > 0 && { ambiguousRuns }),
+  };
   const suspect = await kept;
   if (kept !== undefined) return suspect && { ...line, suspect };
+  if (notTested !== undefined) return { key, passes: 0, notTested };
   if (signal.aborted && passes < share) return undefined;
   return passes > 0 ? line : { ...line, whyInconclusive: findCommonestReason(inconclusive) };
-}
-
-async function createPlanner(
-  { file, combination }: RegressionTest,
-  { trustValues, signal }: RegressionContext,
-): Promise<SeedPlanner> {
-  try {
-    const parts = await loadParts({
-      ...combination.planner.planFor(0),
-      workload: file.plan.workload,
-    });
-    // These are the bug's settings too, but with their secrets.
-    const set = [combination.plan.flags.set ?? []].flat().map(String);
-    const planFor = await createSeedPlanner(withSettings(file.plan.flags, set), parts, { signal });
-    assertValuesTrusted(planFor(0), parts.system, { origin: queueOrigin, trustValues, set });
-    return planFor;
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    throw new UsageError(
-      `the plan in ${file.path} cannot run, so correct or remove it: ${error.message}`,
-    );
-  }
 }
 
 function toAttempt(digest: Digest): Attempt {
@@ -141,6 +112,7 @@ function toAttempt(digest: Digest): Attempt {
     reason: digest.reason ?? 'a run had no verdict',
     bugs: listDigestBugsAndDoubts(digest),
     isComplete: digest.isCheckedInFull === true,
+    missedRaces: digest.untried?.[getObligationId(raceDetection)],
     hasGap: hasOtherDoubt || (gap !== undefined && gap !== 'incomplete-run'),
   };
 }

@@ -90,11 +90,11 @@ function summarizeGroup(group: BugGroup, input: BugInput, commandOf: CommandOf):
   const [best, path] = saved[0] ?? [mildest, null];
   const { title, identity } = best.bug;
   const isApproximate = uncertainRuns > 0 || (best.bug.isApproximate && !file?.logLine) === true;
-  // A whole run follows its shortened one, and the varieties are those of whole runs.
-  const findWhole = ({ line }: Occurrence) => saved.findLast(([each]) => each.line === line);
-  const otherExamples = listOtherVarieties(varieties, findWhole(best)?.[0] ?? best).map((each) =>
-    createExample(each, findWhole(each)?.[1] ?? null, commandOf),
-  );
+  // The varieties are those of whole runs.
+  const otherExamples = listOtherVarieties(varieties, best.whole ?? best).map((each) => {
+    const [shown, itsPath] = saved.find(([{ line }]) => line === each.line) ?? [each, null];
+    return createExample(shown, itsPath, commandOf);
+  });
   return {
     ...(file === undefined
       ? { status: 'new', title, identity, ...describeScope(scope, input), count: runs }
@@ -127,7 +127,9 @@ function summarizeFile(
   const frequency = compareRates(file, rates);
   const scoped = describeScope(scope, input);
   const avoidingRuns = isAvoided(file) ? scoped.of - sumRecurrences(rates).times : 0;
-  const regression = summarizeRegression(formatTestKey(scope, file), input);
+  const key = formatTestKey(scope, file);
+  const { notTested } = input.regressions.get(key) ?? {};
+  const regression = notTested === undefined ? summarizeRegression(key, input) : undefined;
   const status = findStatus(file, group !== undefined, frequency);
   const isUntested = status === 'fixed' && regression === undefined;
   const plan = scope.combinations[0]?.planner.planFor(0);
@@ -146,7 +148,7 @@ function summarizeFile(
     ...(plan && { confirmCommand: formatConfirmCommand(file, scope.system, plan) }),
     ...(frequency && { frequency }),
     ...(regression && { regression }),
-    ...(isUntested && { notTested: 'its plan belongs to another world or shard' }),
+    ...(isUntested && { notTested: notTested ?? 'its plan belongs to another world or shard' }),
   };
 }
 
@@ -191,13 +193,15 @@ function summarizeRegression(
   const test = regressionTests.find((each) => each.key === key);
   if (test === undefined) return undefined;
   const line = regressions.get(key);
-  const { passes = 0, ambiguousRuns } = line ?? {};
+  const { passes = 0, ambiguousRuns, isReduced } = line ?? {};
   const problem = line && describeProblem(line, test);
   return {
     passes,
     needed: test.needed,
-    // The bug may be back in each run that was put down to a known one.
-    chance: ambiguousRuns === undefined ? computeMissChance(test.file.plan, passes) : 1,
+    // The bug may be back in each run that was put down to a known one, and a reduced plan has another rate.
+    chance:
+      (ambiguousRuns ?? isReduced) === undefined ? computeMissChance(test.file.plan, passes) : 1,
+    ...(isReduced && { isReduced }),
     ...(ambiguousRuns !== undefined && { ambiguousRuns }),
     ...(problem !== undefined && { problem }),
   };

@@ -3,12 +3,12 @@ import type { ProgressOptions } from '../../../plan/options/progress-options.ts'
 import { count, plural } from '../../../reports/format.ts';
 import { openCampaignJournal, regressionsFile } from '../campaign-directory.ts';
 import type { CampaignStop } from '../campaign-stop.ts';
-import { type CampaignRequest, countRuns } from '../request.ts';
-import { parseShard } from '../shard.ts';
+import type { CampaignRequest } from '../request.ts';
 import type { TimeLimit } from '../time-limit.ts';
 import { addRegression } from '../saved-progress.ts';
 import type { RunPool } from '../pool.ts';
-import { type RegressionLine, type RegressionTest, listRegressionTests } from './regressions.ts';
+import { planRegressionTests } from './plan-regressions.ts';
+import { type RegressionLine, listRegressionTests } from './regressions.ts';
 import { type RegressionContext, runRegressionTest } from './run-regression.ts';
 
 interface Executors extends Pick<RegressionContext, 'onUnconfirmed'> {
@@ -22,20 +22,18 @@ interface Executors extends Pick<RegressionContext, 'onUnconfirmed'> {
 /** A time limit decides how many runs a campaign has. With this share of it, the tests take half as long as those. */
 const timeShare = 1 / 3;
 
-/** Lists the regression tests of a campaign's shard. */
-export function listTestsOf(request: CampaignRequest): readonly RegressionTest[] {
-  const campaignRuns = countRuns({ ...request, shard: parseShard(undefined) });
-  return listRegressionTests(request.earlier.bugs.scopes, request.shard, campaignRuns);
-}
-
 /** Runs the regression tests that a campaign has not finished yet. They come first, because a bug that was there once is the likeliest one. */
 export async function testFixedBugs(
   request: CampaignRequest,
   { pool, stop, timeLimit, unwritten, onUnconfirmed }: Executors,
   { onNote }: Pick<ProgressOptions, 'onNote'>,
 ): Promise<void> {
-  const { earlier, seeds, path, store, limits, trustValues } = request;
-  const tests = listTestsOf(request).filter(({ key }) => !earlier.regressions.has(key));
+  const { earlier, shard, path, store, limits } = request;
+  const own = listRegressionTests(earlier.bugs.scopes, shard).map(({ key }) => key);
+  const remaining = new Set(own.filter((key) => !earlier.regressions.has(key)));
+  const isDue = remaining.size > 0 && !stop.signal.aborted;
+  const planned = isDue ? await planRegressionTests(request, stop.signal) : [];
+  const tests = planned.filter(({ key }) => remaining.has(key));
   const startMs = timeLimit.elapsedMs;
   const msPerTest = (timeShare * (timeLimit.totalMs - startMs)) / tests.length;
   for (const [at, test] of tests.entries()) {
@@ -45,9 +43,7 @@ export async function testFixedBugs(
     const line = await runRegressionTest(test, {
       pool,
       workers: limits.workers,
-      firstSeed: seeds[0]?.first ?? 0,
       store: limits.save === 0 ? undefined : store,
-      trustValues,
       signal: stop.signal,
       hasTime: () => timeLimit.elapsedMs - startMs < (at + 1) * msPerTest,
       onUnconfirmed,

@@ -173,7 +173,7 @@ async function summarizeMerged(
     bugs,
     unconfirmed,
     regressions,
-    regressionTests: listRegressionTests(scopes, parseShard(undefined), total),
+    regressionTests: listRegressionTests(scopes, parseShard(undefined)),
     workers,
     totals,
     // As if the shards had run in parallel.

@@ -15,6 +15,7 @@ import {
   formatPattern,
   mayBeSeveralBugs,
 } from '../../../diagnosis/bugs/matching.ts';
+import { isDataRace } from '../../../diagnosis/bugs/identity.ts';
 import { isFile } from '../../../results/kinds.ts';
 import { worldTraits } from '../../../core/cluster/world-traits.ts';
 import type { Target } from '../../../diagnosis/bugs/attempts.ts';
@@ -78,10 +79,14 @@ export function listLogLines(bugs: readonly BugPattern[]): string[] {
   return [...new Set(bugs.flatMap(({ logLine }) => logLine ?? []))].sort();
 }
 
-/** Returns a plan whose results say which of these bugs' log lines have occurred. */
-export function watchLogLines(plan: Plan, bugs: readonly BugPattern[]): Plan {
+/** Returns a plan whose results say which of these bugs' log lines have occurred, and whether it could detect their races. */
+export function watchBugs(plan: Plan, bugs: readonly BugPattern[]): Plan {
   const watchedLines = listLogLines(bugs);
-  return watchedLines.length === 0 ? plan : { ...plan, watchedLines };
+  return {
+    ...plan,
+    ...(watchedLines.length > 0 && { watchedLines }),
+    ...(bugs.some(isDataRace) && { watchesRaces: true }),
+  };
 }
 
 /** Returns a plan whose simulation goes on after a violation. */
@@ -95,7 +100,7 @@ export function planSearch(plan: Plan, { bug, remembered }: Target): Plan {
   const hasOtherKnown = remembered.some(
     (each) => each.status === 'known' && formatPattern(each) !== formatPattern(bug),
   );
-  return watchLogLines(hasOtherKnown ? planFullSimulation(plan) : plan, [bug, ...remembered]);
+  return watchBugs(hasOtherKnown ? planFullSimulation(plan) : plan, [bug, ...remembered]);
 }
 
 /** Names a system as a bug file does, without a path that is specific to one checkout. */

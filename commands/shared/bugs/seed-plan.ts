@@ -4,6 +4,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../core/failure.ts';
 import { type Settings, defaultOf } from '../../../core/options/settings.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import type { Bug } from '../../../core/verdict/bug.ts';
+import { isDataRace } from '../../../diagnosis/bugs/identity.ts';
 import type { Plan } from '../../../core/run/run.ts';
 import { maskData } from '../../../core/secrets/mask.ts';
 import type { System } from '../../../core/system/system.ts';
@@ -112,11 +115,16 @@ export function withSettings(flags: PlanFlags, set: readonly string[]): PlanFlag
   return { ...omitFlags(flags, replaced), set: [...kept, ...set] };
 }
 
+export interface PlannerOptions extends Pick<ProgressOptions, 'signal' | 'onNote'> {
+  /** The bug that the runs look for. */
+  readonly bug?: Pick<Bug, 'identity'>;
+}
+
 /** Builds and measures the system if the plan's world needs that. Throws the same errors as `dtest run`. */
 export async function createSeedPlanner(
   flags: PlanFlags,
   parts: Parts,
-  { signal, onNote }: Pick<ProgressOptions, 'signal' | 'onNote'> = {},
+  { signal, onNote, bug }: PlannerOptions = {},
 ): Promise<SeedPlanner> {
   validatePlanFlags(flags);
   const test = await resolveWithParts(parts, {
@@ -124,7 +132,24 @@ export async function createSeedPlanner(
     seed: 0,
   });
   const prepared = await prepareTest(test, getPlanWorld({ flags }), { signal, onNote });
-  return (seed) => prepared.createPlan({ seed });
+  const planFor: SeedPlanner = (seed) => prepared.createPlan({ seed });
+  return bug !== undefined && isDataRace(bug) ? preferDetector(planFor) : planFor;
+}
+
+/** One seed in four has Go's race detector, if any has. All of this many lack it with a probability of 1e-10. */
+const maxDraws = 80;
+
+/** Replaces each seed that lacks Go's race detector with one that has it, and always with the same. */
+function preferDetector(planFor: SeedPlanner): SeedPlanner {
+  const findPlan = (seed: number): Plan | undefined => {
+    const rng = rngOf(seed, 'seed with the detector');
+    for (let draws = 0; draws < maxDraws; draws++) {
+      const plan = planFor(draws === 0 ? seed : rng.int(0, 2 ** 31));
+      if (plan.conditions?.detectsRaces === true) return plan;
+    }
+    return undefined;
+  };
+  return findPlan(0) === undefined ? planFor : (seed) => findPlan(seed) ?? planFor(seed);
 }
 
 /** As in a campaign, a plan is simulated unless it names another world. */

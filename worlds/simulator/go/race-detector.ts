@@ -37,7 +37,7 @@ export function chooseForCgo(source: GoPackage): RaceDetection {
   return { seeds: 'none', reason: 'a program with cgo has the detector only with GOFLAGS=-race' };
 }
 
-function readRaceFlag(source: GoPackage): RaceDetection['seeds'] {
+export function readRaceFlag(source: GoPackage): RaceDetection['seeds'] {
   const flag = readGoFlags(source).findLast(({ name }) => name === 'race');
   if (flag === undefined) return 'some';
   return /^(?:1|t|true)$/i.test(flag.value) ? 'all' : 'none';

@@ -25,14 +25,16 @@ export class ProgramFiles {
   /** The hash of the names in each listed directory. */
   readonly #listings = new Map<string, string>();
   #hasCode = false;
+  #hasRaceDetector = false;
 
   constructor(cwd = '.') {
     this.cwd = realpathSync(cwd);
   }
 
-  addCode(file: RegularFile): void {
+  addCode(file: RegularFile, { hasRaceDetector }: { readonly hasRaceDetector: boolean }): void {
     const path = file.content.getOriginalPath();
     this.#hasCode = true;
+    this.#hasRaceDetector ||= hasRaceDetector;
     // The plan has the hash of a program that dtest has built.
     if (path !== undefined && file.getPath() !== virtualPaths.program) this.#paths.add(path);
   }
@@ -68,6 +70,7 @@ export class ProgramFiles {
       otherFiles: Object.fromEntries(others),
       listedDirectories: Object.fromEntries(listings),
       processorFeatures: readProcessorFeatures(),
+      ...(this.#hasRaceDetector && { hasRaceDetector: true }),
     };
   }
 

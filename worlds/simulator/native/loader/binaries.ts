@@ -23,6 +23,8 @@ export interface Binary extends Elf {
   /** AddressSanitizer includes LeakSanitizer. */
   readonly hasLeakSanitizer: boolean;
   readonly hasThreadSanitizer: boolean;
+  /** ThreadSanitizer, or Go's detector, which is built from it. */
+  readonly hasRaceDetector: boolean;
 }
 
 const analyzed = new Map<string, Binary | undefined>();
@@ -52,6 +54,7 @@ function analyze(file: Buffer, name: string): Binary | undefined {
     patches: processor.findPatches(file, mapCode(file, elf)),
     hasLeakSanitizer: ['__asan_init', '__lsan_init'].some((each) => namesSymbol(file, each)),
     hasThreadSanitizer: namesSymbol(file, '__tsan_func_entry'),
+    hasRaceDetector: namesSymbol(file, '__tsan_init'),
     locks: lockFunctions.map((lock) =>
       exported.filter(({ nameOffset }) => readString(file, nameOffset) === lock),
     ),

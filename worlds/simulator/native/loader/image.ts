@@ -183,7 +183,7 @@ export class Image implements ProcessImage {
         : [];
     const binary = hasFlag(protection, protections.execute) ? analyzeBinary(file) : undefined;
     if (binary === undefined) return hooks;
-    this.#options.programFiles.addCode(file);
+    this.#options.programFiles.addCode(file, binary);
     return [...hooks, ...binary.patches];
   }
 
