@@ -41,8 +41,9 @@ it('runs in which a known bug may hide another do not confirm its fix', async ()
 
 it('such runs do not pass its regression test either', async () => {
   rememberLoss('fixed');
+  // The budget reduces the plan to the campaign's own time and rate, which must suffice for a stale read.
   const summary = await json<CampaignSummary>(
-    'campaign --systems raft --workloads register --reads local --nemesis none --swarm off --time 1s --seeds 1 --save 0 --workers 1',
+    'campaign --systems raft --workloads register --reads local --nemesis none --swarm off --time 10s --rate 200 --read-ratio 0 --seeds 1 --save 0 --workers 1',
   );
   expect(summary.valid).toBe('unknown');
   expect(summary.reason).toContain('a known bug may have hidden it');
