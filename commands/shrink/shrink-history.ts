@@ -4,7 +4,7 @@ import type { History, Operation } from '../../core/history/history.ts';
 import { type Verdict, findDecidingPart } from '../../core/verdict/verdict.ts';
 import { plural } from '../../reports/format.ts';
 import { ddmin } from '../../runner/shrink/ddmin.ts';
-import { type HistoryParts, splitHistory } from '../../runner/shrink/history-parts.ts';
+import { type HistoryParts, selectKey, splitHistory } from '../../runner/shrink/history-parts.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
 import { UsageError } from '../../core/failure.ts';
 import { findSavedWorkload } from '../shared/saved-data/saved-paths.ts';
@@ -57,8 +57,8 @@ export interface FailingHistory {
 }
 
 /**
- * Writes a minimal subset of a history that fails in the same way. Whole keys are removed first,
- * then operations together with those that depend on them. The anomaly, its key and its node stay
+ * Writes a minimal subset of a history that fails in the same way. It tries the key of the verdict alone, or
+ * else removes whole keys, and then operations together with those that depend on them. The anomaly, its key and its node stay
  * the same, and the faults and the indeterminate operations that explain it remain.
  */
 export async function shrinkFailingHistory(
@@ -73,20 +73,26 @@ export async function shrinkFailingHistory(
       `expected the history in ${name} to fail again with "${signature}", but it does not; dtest report shows its present verdict`,
     );
   }
-  const parts = splitHistory(history, original.faultIds);
-  const all = parts.operations;
-  const verdictOn = (left: readonly Operation[]): Promise<Verdict> =>
-    Promise.resolve(checker.check(parts.historyOf(left), { maxSteps }));
-  const pinned = [...original.uncertain, ...original.suspects].map(({ invoke }) => invoke.index);
-  const fails = async (left: readonly Operation[]): Promise<boolean> => {
-    const found = await verdictOn(left);
+  const pinned = new Set(
+    [...original.uncertain, ...original.suspects].map(({ invoke }) => invoke.index),
+  );
+  const failsAlike = async (candidate: History): Promise<boolean> => {
+    const found = await checker.check(candidate, { maxSteps });
     if (findCustomMessage(found) !== findCustomMessage(verdict)) return false;
-    const cause = findSymptom(parts.historyOf(left), found);
+    const cause = findSymptom(candidate, found);
     return (
       hasSameSymptom(original, cause) && cause?.key === original.key && cause.node === original.node
     );
   };
-  const { left, checks } = await search(parts, work, { pinned: new Set(pinned), fails });
+  // The dependencies of a long history take far more memory than its events, and one key usually suffices.
+  const ofKey = original.key === null ? null : selectKey(history, original.key);
+  const keyParts = ofKey && splitHistory(ofKey, original.faultIds);
+  const isKeyEnough =
+    keyParts?.operations.filter(({ invoke }) => pinned.has(invoke.index)).length === pinned.size &&
+    (await failsAlike(keyParts.historyOf(keyParts.operations)));
+  const parts = isKeyEnough ? keyParts : splitHistory(history, original.faultIds);
+  const fails = (some: readonly Operation[]): Promise<boolean> => failsAlike(parts.historyOf(some));
+  const { left, checks } = await search(parts, work, { pinned, fails });
   const lines = [...parts.historyOf(left).events()].map((event) => `${JSON.stringify(event)}\n`);
   await writeArtifacts({ path: dirname(path) }, [
     { path: basename(path), content: lines.join('') },
@@ -96,11 +102,17 @@ export async function shrinkFailingHistory(
     path,
     signature,
     checks,
-    before: all.length,
+    before: countOperations(history),
     after: left.length,
-    reason: (await verdictOn(left)).summary,
+    reason: (await checker.check(parts.historyOf(left), { maxSteps })).summary,
     operations: left,
   };
+}
+
+function countOperations(history: History): number {
+  let count = 0;
+  for (const { phase } of history.events()) if (phase === 'invoke') count++;
+  return count;
 }
 
 /**

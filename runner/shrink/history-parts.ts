@@ -60,6 +60,19 @@ export function splitHistory(history: History, keptFaultIds: readonly number[] =
   };
 }
 
+/**
+ * Returns the faults of a history and its operations on one key, which keep their indexes. Those
+ * depend on no others, except in a history of locks, for which it returns null.
+ */
+export function selectKey(history: History, key: string): History | null {
+  const events: HistoryEvent[] = [];
+  for (const event of history.events()) {
+    if (!isFaultEvent(event) && lockOps.has(event.op)) return null;
+    if (isFaultEvent(event) || String(event.key) === key) events.push(event);
+  }
+  return { events: () => events };
+}
+
 /** Tracks the values that removed operations wrote. */
 function trackRemovedWrites(written: readonly string[]) {
   const left = new Map<string, number>();
