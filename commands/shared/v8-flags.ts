@@ -51,6 +51,13 @@ export function tuneForSimulation(): void {
   optimizeLater();
 }
 
+/** Tunes V8 for one run, whose nodes need the other cores more than a collector or a compiler does. */
+export function tuneForRun(): void {
+  if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;
+  setFlagsFromString('--no-parallel-scavenge');
+  optimizeLater();
+}
+
 /** A long history passes through the heap again and again. By default, its garbage could grow to three times the live data. */
 export function tuneForLongHistory(): void {
   if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;

@@ -66,8 +66,9 @@ function limitConnections(server: Server): void {
 
 function respond(pages: Pages, request: IncomingMessage, response: ServerResponse): void {
   const { method, url = '/' } = request;
-  // One request per connection, so that a client never reuses one that is about to be closed.
-  response.shouldKeepAlive = false;
+  // One request per connection, so that a client never reuses one that is about to be closed. dtest
+  // asks for the status many times a second, and closes an idle connection before the server would.
+  response.shouldKeepAlive &&= url === '/status';
   send(response, pageFor(pages, method, url), method === 'HEAD');
 }
 
