@@ -12,6 +12,15 @@ it.runIf(isInstalled('time'))('bench:command measures each layout of a history',
   for (const layout of layouts) expect(stdout).toMatch(new RegExp(`${layout}, \\d+ MB +[\\d.]+ s`));
 });
 
+it.runIf(isInstalled('time') && isInstalled('go'))(
+  'bench:porcupine gets the same verdicts from both checkers',
+  async () => {
+    const { stdout } =
+      await run`npm run bench:porcupine -- --max-operations 200 --runs 1 --only stale`;
+    expect(stdout).toMatch(/one stale read +[\d.]+ s +\d+ MB +[\d.]+ s +\d+ MB +[\d.]+$/m);
+  },
+);
+
 it.runIf(isInstalled('time'))('bench:campaigns measures a failing and a passing one', async () => {
   const { stdout } = await run`npm run bench:campaigns -- --only Raft`;
   expect(stdout).toMatch(/^failing Raft\n {2}dtest: [\d.]+ s.*\n +\d+ runs/m);

@@ -52,7 +52,7 @@ function* formatOperations(options: HistoryOptions): Generator<string> {
   }
 }
 
-function* joinLines(lines: Iterable<string>): Generator<string> {
+export function* joinLines(lines: Iterable<string>): Generator<string> {
   let chunk = '';
   for (const line of lines) {
     chunk += `${line}\n`;

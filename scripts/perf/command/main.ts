@@ -1,22 +1,18 @@
-// Measures `dtest check` as a whole process, in alternation with a baseline.
-import { readdirSync } from 'node:fs';
+// Measures `dtest check` as a whole process on each layout of a history, in alternation with a bare parser.
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
-import type { CheckedFile } from '../../../commands/check/check-source.ts';
 import { textTable } from '../../../reports/text-table.ts';
 import { describeMachine } from '../machine.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { layouts, writeHistory } from './large-history.ts';
-import { type Command, type Cost, measureInAlternation } from './measure.ts';
+import { type Command, formatCost, measureInAlternation } from './measure.ts';
 
 const usage = `Usage: npm run bench:command -- [options]
 
   --dtest FILE        bin/dtest.js of a checkout or an installed package. Default: this checkout.
-  --porcupine DIR     A checkout of Porcupine, for the histories in its test_data.
-  --baseline FILE     Porcupine's test binary (go test -c). Needed with --porcupine.
-  --operations N      Size of the generated histories; 0 skips them. Default: 1000000.
+  --operations N      Size of the generated histories. Default: 1000000.
   --runs N            Measured runs of each command. Default: 5.
 
 Needs GNU time.
@@ -26,68 +22,18 @@ const flags = readScriptFlags(
   usage,
   {
     dtest: join(import.meta.dirname, '../../../bin/dtest.js'),
-    porcupine: '',
-    baseline: '',
     operations: 1_000_000,
     runs: 5,
   },
-  ['runs'],
+  ['operations', 'runs'],
 );
-if ((flags.porcupine === '') !== (flags.baseline === '')) {
-  throw new Error('expected both --porcupine and --baseline, or neither');
-}
-
-/** Porcupine's histories, the tests that check them, and what dtest must find. */
-const porcupineSuites = [
-  {
-    name: '102 etcd logs',
-    directory: 'test_data/jepsen',
-    tests: '^TestEtcdJepsen',
-    valid: 23,
-    invalid: 79,
-  },
-  {
-    name: '6 KV logs',
-    directory: 'test_data/kv',
-    tests: '^TestKv[0-9]',
-    valid: 3,
-    invalid: 3,
-  },
-];
 
 const rows: string[][] = [];
 process.stdout.write(`${describeMachine()}\n\n`);
-if (flags.porcupine !== '') await measurePorcupineSuites();
-if (flags.operations > 0) await measureLargeHistories();
+await measureLargeHistories();
 const titles = ['work', 'dtest CPU', 'memory', 'baseline CPU', 'memory', 'CPU ratio'];
 const columns = titles.map((title, index) => ({ title, right: index > 0 }));
 process.stdout.write(`${textTable(columns, rows)}\n`);
-
-async function measurePorcupineSuites(): Promise<void> {
-  const cwd = resolve(flags.porcupine);
-  for (const { name, directory, tests, valid, invalid } of porcupineSuites) {
-    const files = readdirSync(join(cwd, directory)).map((file) => join(directory, file));
-    const argv = createCheckArguments(files);
-    const baseline = {
-      argv: [resolve(flags.baseline), '-test.run', tests],
-      cwd,
-      expected: /^PASS$/,
-    };
-    const totals = new RegExp(`: ${valid} valid, ${invalid} invalid`);
-    await addRow(name, { argv, cwd, expected: totals }, baseline);
-    const hasTotals = (json: string): boolean => {
-      const checked = (JSON.parse(json) as { readonly files: readonly CheckedFile[] }).files;
-      const count = (wanted: string): number =>
-        checked.filter(({ verdict }) => verdict.valid === wanted).length;
-      return count('valid') === valid && count('invalid') === invalid;
-    };
-    await addRow(
-      `${name}, --json`,
-      { argv: [...argv, '--json'], cwd, expected: { test: hasTotals } },
-      baseline,
-    );
-  }
-}
 
 async function measureLargeHistories(): Promise<void> {
   await using directory = await mkdtempDisposable(join(tmpdir(), 'dtest-bench-'));
@@ -124,8 +70,4 @@ async function addRow(name: string, dtest: Command, baseline: Command): Promise<
   const [own, other] = await measureInAlternation(dtest, baseline, flags.runs);
   const ratio = (own.cpuSeconds / other.cpuSeconds).toFixed(2);
   rows.push([name, ...formatCost(own), ...formatCost(other), ratio]);
-}
-
-function formatCost({ cpuSeconds, peakMb }: Cost): string[] {
-  return [`${cpuSeconds.toFixed(2)} s`, `${Math.round(peakMb)} MB`];
 }

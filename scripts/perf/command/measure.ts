@@ -48,6 +48,10 @@ export async function measure({ argv, cwd, expected }: Command): Promise<Cost> {
   return { cpuSeconds: Number(user) + Number(system), peakMb: (Number(kilobytes) * 1024) / 1e6 };
 }
 
+export function formatCost({ cpuSeconds, peakMb }: Cost): string[] {
+  return [`${cpuSeconds.toFixed(2)} s`, `${Math.round(peakMb)} MB`];
+}
+
 function findMedians(costs: readonly Cost[]): Cost {
   return {
     cpuSeconds: median(costs.map(({ cpuSeconds }) => cpuSeconds)),

@@ -1,0 +1,6 @@
+// cspell:ignore anishathalye
+module porcupine-check
+
+go 1.27
+
+require github.com/anishathalye/porcupine v1.3.1
