@@ -43,7 +43,10 @@ export class Batches<Item> implements IterableIterator<Item> {
   /** Consumes the remaining items, one batch at a time. */
   *arrays(): Generator<readonly Item[]> {
     try {
-      yield this.batch.slice(this.index);
+      // After `peek`, the batch has thousands of items. V8 would optimize the loops over it in the middle,
+      // before it has seen the code after them, and then discard that code at the end of every further batch.
+      for (let at = this.index; at < this.batch.length; at += batchSize)
+        yield this.batch.slice(at, at + batchSize);
       while (this.refill()) yield this.batch;
     } finally {
       this.return();

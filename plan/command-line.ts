@@ -3,6 +3,7 @@ import type { System } from '../core/system/system.ts';
 import { toFlagName } from './options/accept.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
 import { runOptions } from './options.ts';
+import { getWorkload } from './registry/parts.ts';
 import type { RunOption } from './run-option.ts';
 import { getDefaultLoad } from './swarm-profiles.ts';
 
@@ -14,7 +15,7 @@ export function formatRunCommand(plan: Plan, system: System): string {
 /** Lists the workload and the flags that reproduce a plan. */
 export function listRunArguments(plan: Plan, system: System): readonly string[] {
   const flags = Object.entries<RunOption>(runOptions).flatMap(([name, option]) => {
-    const value = option.format?.(plan, system);
+    const value = option.format?.(plan, system, () => getWorkload(plan.workload, system));
     const fallback = name === 'rate' ? getDefaultLoad(plan).rate : option.fallback;
     if (value === undefined || value === false || value === fallback) return [];
     const flag = `--${toFlagName(name)}`;

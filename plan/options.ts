@@ -12,7 +12,7 @@ import { kubernetesOptions } from './options/kubernetes.ts';
 import type { Completed, Given } from '../core/options/option.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
 import { storeOption } from './options/store.ts';
-import { runCheckerOptions } from './checker-options.ts';
+import { runCheckerOptions } from './guarantee-options.ts';
 import {
   formatNemesisFileFlag,
   formatNemesisFlag,
@@ -24,7 +24,7 @@ import {
 import { describeFallbacks } from './run-option.ts';
 import { defaultLoad } from './swarm-profiles.ts';
 import { defaultTimeMs } from './default-time.ts';
-import { formatValueSizes } from './value-sizes.ts';
+import { formatValueSizes } from './declared-sizes.ts';
 
 /** A simulated protocol takes little time, and thresholds need undisturbed measurements of the whole run. */
 export function mayStopEarly(plan: Plan): boolean {

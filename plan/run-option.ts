@@ -1,5 +1,6 @@
 import type { Plan } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import type { Option } from '../core/options/option.ts';
 
 /** The value of a flag. An array repeats the flag; undefined and false leave it out. */
@@ -20,7 +21,7 @@ export type RunOption = Option & {
   /** The value that applies unless the user or the swarm chooses one. The help states it. */
   readonly fallback?: string | number;
   /** Returns the value that reproduces a plan. Null if the option leaves no distinct trace in a plan. */
-  readonly format: ((plan: Plan, system: System) => FlagValue) | null;
+  readonly format: ((plan: Plan, system: System, getWorkload: () => Workload) => FlagValue) | null;
 };
 
 export type RunOptionTable = Readonly<Record<string, RunOption>>;

@@ -3,7 +3,8 @@ import type { Plan } from '../core/run/run.ts';
 import type { Workload } from '../core/workload/workload.ts';
 import { createCustomWorkload } from '../workloads/custom-workload.ts';
 import { getBundledParts } from './registry/parts.ts';
-import { formatValueSizes, planValueSizes } from './value-sizes.ts';
+import { formatValueSizes } from './declared-sizes.ts';
+import { planValueSizes } from './value-sizes.ts';
 
 function createParts(workload: string, valueSizes?: readonly number[]) {
   const parts = getBundledParts(workload, 'raft');
@@ -15,7 +16,9 @@ it('uses the declared sizes for registers only, unless the flag says none', () =
   expect(planValueSizes(declared, { seed: 1 })).toEqual({ valueSizes: [0, 50] });
   expect(planValueSizes(createParts('set', [0, 50]), { seed: 1 })).toEqual({});
   expect(planValueSizes(declared, { seed: 1, valueSizes: ['none'] })).toEqual({});
-  expect(formatValueSizes({ workload: 'kv' } as Plan, declared.system)).toBe('none');
+  expect(
+    formatValueSizes({ workload: 'kv' } as Plan, declared.system, () => declared.workload),
+  ).toBe('none');
 });
 
 it('lets seeds choose between numbers and several limits of the accepted sizes', () => {

@@ -2,9 +2,10 @@ import { UsageError } from '../core/failure.ts';
 import { workloads } from './registry/workloads.ts';
 import { rngOf } from '../core/math/rng.ts';
 import type { Plan } from '../core/run/run.ts';
-import { type System, isValueSize, maxValueSize } from '../core/system/system.ts';
+import { isValueSize, maxValueSize } from '../core/system/system.ts';
 import type { Workload } from '../core/workload/workload.ts';
-import { type Parts, getWorkload } from './registry/parts.ts';
+import { listDeclaredSizes } from './declared-sizes.ts';
+import type { Parts } from './registry/parts.ts';
 import type { SwarmProfile } from './swarm-profiles.ts';
 
 /** The other seeds keep the numbers, which are cheaper, and with which a log has many records in one page. */
@@ -43,17 +44,6 @@ export function listNamedSizes(
   return listDeclaredSizes(workload, system) ?? [];
 }
 
-/** Returns undefined if the system does not say which sizes this workload may write. */
-function listDeclaredSizes(
-  { values }: Workload,
-  { traits }: System,
-): readonly number[] | undefined {
-  const declared = traits?.valueSizes;
-  if (values === undefined || declared?.length === 0) return [];
-  if (values === 'registers') return declared;
-  return values === 'entries' ? declared?.filter((size) => size > 0) : undefined;
-}
-
 /** Whether dtest finds out by itself which sizes a simulated program accepts. */
 export function shouldMeasureSizes({ workload, system }: Parts): boolean {
   return (
@@ -61,16 +51,6 @@ export function shouldMeasureSizes({ workload, system }: Parts): boolean {
     listDeclaredSizes(workload, system) === undefined &&
     system.driver.ignoresKeys?.(workload.operations) !== true
   );
-}
-
-/** Returns the value of `--value-sizes` that reproduces a plan. */
-export function formatValueSizes(plan: Plan, system: System): string | undefined {
-  const hasSizes = system.traits?.valueSizes !== undefined;
-  const declared = hasSizes
-    ? (listDeclaredSizes(getWorkload(plan.workload, system), system) ?? [])
-    : [];
-  const planned = (plan.valueSizes ?? []).join(',');
-  return planned === declared.join(',') ? undefined : planned || 'none';
 }
 
 /** The largest values fill every buffer at once, and so would hide what happens to those in between. */

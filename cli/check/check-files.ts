@@ -68,6 +68,7 @@ export async function checkFiles(
   const progressOptions = {
     quiet: quiet || json || !process.stderr.isTTY,
     describe: describeChecking(),
+    callsUserFunctions: false,
     ending: 'ending with what is known so far; press Ctrl-C again to stop at once',
   };
   // Reports need the evidence of every file, and so does the one line per file of --quiet.

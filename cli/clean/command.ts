@@ -1,8 +1,6 @@
 import { Flags } from '@oclif/core';
-import type { CleanResult } from '../../plan/worlds/clean-worlds.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { type SkippedRun, createOwnerCheck, formatSkippedRun } from './skipped-runs.ts';
 
 export default class Clean extends BaseCommand {
   static override readonly summary = 'Remove clusters that interrupted runs or --keep left behind.';
@@ -41,6 +39,8 @@ export default class Clean extends BaseCommand {
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Clean);
     const { cleanWorlds } = await import('../../plan/worlds/clean-worlds.ts');
+    const { createOwnerCheck } = await import('./skipped-runs.ts');
+    const { formatCleanResult } = await import('./output.ts');
     const { isAlive, listSkipped } = createOwnerCheck(flags.owner ?? []);
     const cleaned = await cleanWorlds({
       includeKept: !flags['leave-kept'],
@@ -52,17 +52,4 @@ export default class Clean extends BaseCommand {
     process.exitCode = cleaned.failed.length === 0 ? exitCodes.valid : exitCodes.error;
     return { ...cleaned, skippedRuns };
   }
-}
-
-function formatCleanResult(
-  { removed, failed, skippedWorlds }: CleanResult,
-  skippedRuns: readonly SkippedRun[],
-): string {
-  const lines = [...removed, ...failed.map((line) => `not cleaned: ${line}`)];
-  const isClean = lines.length === 0 && skippedRuns.every(({ state }) => state === 'running');
-  return [
-    ...(isClean ? ['nothing was left behind'] : lines),
-    ...skippedRuns.map(formatSkippedRun),
-    ...skippedWorlds.map((line) => `not checked: ${line}`),
-  ].join('\n');
 }

@@ -1,8 +1,7 @@
 // The parent's side of the subprocess (`apart.ts`) that checks histories. A subprocess can be stopped at
 // any moment, even inside a sort or a user's model, and its parent survives when it runs out of memory.
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, fork } from 'node:child_process';
 import { addAbortListener } from 'node:events';
-import { execaNode } from 'execa';
 import { isTimeout } from '../../checkers/work.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { CheckSettings, CheckedFile, CheckCallbacks } from './check-source.ts';
@@ -96,42 +95,39 @@ export function createCheckProcess(): CheckProcess {
   };
 }
 
-const childOptions = {
-  ipc: true,
-  stdin: 'ignore',
-  stdout: 'inherit',
-  buffer: false,
-  reject: false,
-  // The watchdog does that, also after SIGKILL.
-  cleanup: false,
-} as const;
-
 interface Child {
   readonly process: ChildProcess;
   readonly ready: Promise<void>;
   readonly ended: Promise<'out-of-memory' | 'stopped' | Error>;
 }
 
+/** Every check loads this module, and loading execa would take a tenth of the time of a small one. */
 function spawnChild(): Child {
-  const child = execaNode(entryUrl('commands/check/apart.ts'), {
-    ...childOptions,
-    nodeOptions: [...listCheckFlags(), ...listInheritedFlags()],
+  const child = fork(entryUrl('commands/check/apart.ts'), {
+    execArgv: [...listCheckFlags(), ...listInheritedFlags()],
+    stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
+    serialization: 'advanced',
   });
-  killAfterExit(child.nodeChildProcess);
+  killAfterExit(child);
   let isOutOfMemory = false;
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     isOutOfMemory ||= /<--- Last few GCs|out of memory|invalid size error/i.test(text);
     if (!isOutOfMemory) process.stderr.write(text);
   });
+  const explainEnd = (exitCode: number | null, signal: string | null): Awaited<Child['ended']> => {
+    // If the whole machine runs out of memory, Linux kills the largest process.
+    if (isOutOfMemory || signal === 'SIGKILL') return 'out-of-memory';
+    if (signal !== null && stopSignals.includes(signal)) return 'stopped';
+    return new Error(`expected a verdict, but the check ended with ${signal ?? exitCode}`);
+  };
   return {
-    process: child.nodeChildProcess,
-    ready: new Promise((resolve) => child.nodeChildProcess.once('message', () => resolve())),
-    ended: child.then(({ exitCode, signal, cause }) => {
-      // If the whole machine runs out of memory, Linux kills the largest process.
-      if (isOutOfMemory || signal === 'SIGKILL') return 'out-of-memory';
-      if (signal !== undefined && stopSignals.includes(signal)) return 'stopped';
-      const end = signal ?? exitCode ?? 'an error';
-      return new Error(`expected a verdict, but the check ended with ${end}`, { cause });
+    process: child,
+    ready: new Promise((resolve) => child.once('message', () => resolve())),
+    ended: new Promise((resolve) => {
+      child.on('error', (cause) =>
+        resolve(new Error('expected a verdict, but the check ended with an error', { cause })),
+      );
+      child.once('close', (exitCode, signal) => resolve(explainEnd(exitCode, signal)));
     }),
   };
 }

@@ -17,8 +17,11 @@ import type { PlainSource } from '../../histories/check/history-source.ts';
 import { type CheckStep, describeStop, unknown } from '../../histories/check/check-request.ts';
 import { describeOutOfMemory } from './out-of-memory.ts';
 
-/** No step of reading or checking a file of this size blocks for long, except finding its evidence. */
-const maxInProcessBytes = 2_000_000;
+/**
+ * The history of a default run is smaller, and a subprocess would add a third to its time. No step of
+ * reading or checking a file of this size blocks for more than seconds, except finding its evidence.
+ */
+const maxInProcessBytes = 16_000_000;
 const maxInProcessEvidenceMs = 600;
 /** A smaller file has too few operations for several keys with costly evidence. */
 const minSlowEvidenceBytes = 16_000;

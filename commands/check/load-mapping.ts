@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { readJsonFile, readTextFile } from '../../core/host/text-file.ts';
 import type { Completed } from '../../core/options/option.ts';
+import { importFile } from '../../plan/registry/import-file.ts';
 import { findGaps, gapMarker } from '../../histories/mapping/print/source-text.ts';
 import {
   parseFields,
@@ -42,7 +43,6 @@ export async function loadMappingFunction(
       [`expected ${source} to have no gaps; replace each ${gapMarker}:`, ...gaps].join('\n  '),
     );
   }
-  const { importFile } = await import('../../plan/registry/import-file.ts');
   const exported = await importFile(resolve(source));
   if (typeof exported === 'function') return exported as MappingFunction;
   throw new UsageError(

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import type { HistoryEvent } from '../../core/history/event.ts';
+import { Batches } from '../batches.ts';
 
 /** Cancellation and progress reporting for reading a long history. */
 export interface VisitOptions {
@@ -21,7 +22,6 @@ export interface VisitResult {
 
 /** The interval at which the loop yields to timers, signals and progress output. */
 const yieldIntervalMs = 50;
-const eventsPerClockCheck = 500;
 /**
  * Above this fraction of the heap limit, V8 spends most of its time on garbage collection and then
  * aborts the process.
@@ -36,12 +36,19 @@ export async function visitEvents(
 ): Promise<VisitResult> {
   let count = 0;
   let operations = 0;
+  // V8 optimizes a loop in a function of its own once, and one in this function again after each pause.
+  const visitBatch = (batch: readonly HistoryEvent[]): boolean => {
+    for (const event of batch) {
+      count++;
+      if (event.phase === 'invoke') operations++;
+      if (!each(event)) return false;
+    }
+    return true;
+  };
   let yieldAtMs = performance.now() + yieldIntervalMs;
-  for (const event of events) {
-    count++;
-    if (event.phase === 'invoke') operations++;
-    if (!each(event)) return { count, operations, stopped: 'by its visitor' };
-    if (count % eventsPerClockCheck !== 0 || performance.now() < yieldAtMs) continue;
+  for (const batch of Batches.from(events).arrays()) {
+    if (!visitBatch(batch)) return { count, operations, stopped: 'by its visitor' };
+    if (performance.now() < yieldAtMs) continue;
     onEvents?.(count, operations);
     await setImmediate();
     if (signal.aborted) return { count, operations, stopped: 'by its signal' };

@@ -22,6 +22,7 @@ import {
   buildSweepCharts,
   buildOutageChart,
   explainMarks,
+  explainTimeouts,
 } from './dimension-charts.ts';
 import type { Statistic } from './summary.ts';
 import { buildTimeCharts } from './time-charts.ts';
@@ -91,7 +92,7 @@ function buildCurveChart(group: Group, metric: LatencyMetric): ChartDefinition {
   return {
     name: `${quantile}-latency-by-throughput${group.suffix}`,
     title: `${metric === 'p99Ms' ? 'p99' : 'Median'} latency against throughput`,
-    subtitle: `${group.name}; ${shorten([...loads].join(', '), 80)}; ${explainMarks(series)}`,
+    subtitle: `${group.name}; ${shorten([...loads].join(', '), 80)}; ${explainMarks(series)}${explainTimeouts(group.cells.some((each) => each[metric]?.isLowerBound))}`,
     description: `${quantile} latency in ms against throughput. ${describeSeries(series, rate)}`,
     xLabel: 'successful operations per second',
     ...(needsLogScale(rates)
@@ -149,6 +150,6 @@ function distribution(group: Group): ChartDefinition | [] {
   return buildPercentileChart(series, {
     name: `latency-by-percentile${group.suffix}`,
     title: `Latency by percentile at ${formatLoad(first.cell.load)}`,
-    subtitle: `${group.name}; all rounds combined, measured from each due time`,
+    subtitle: `${group.name}; all rounds combined, measured from each due time${explainTimeouts(cells.some(({ latencies }) => Number.isFinite(latencies?.lowerBoundFromMs)))}`,
   });
 }

@@ -26,9 +26,21 @@ const throughput = { yLabel: 'successful operations per second', yUnit: 'ops/s' 
 const loadMetrics = [
   { name: 'throughput', title: 'Throughput by load', ...throughput },
   { name: 'server-cpu', title: 'Server CPU time per operation', yLabel: 'µs', yUnit: 'µs' },
-  { name: 'messages', title: 'Messages per operation', yLabel: 'messages', yUnit: '' },
-  { name: 'bytes', title: 'Bytes between nodes per operation', yLabel: 'bytes', yUnit: 'B' },
-  { name: 'fsyncs', title: 'fsyncs per operation', yLabel: 'fsyncs', yUnit: '' },
+  {
+    name: 'messages',
+    title: 'Messages per operation',
+    yLabel: 'messages',
+    yUnit: '',
+    isCount: true,
+  },
+  {
+    name: 'bytes',
+    title: 'Bytes between nodes per operation',
+    yLabel: 'bytes',
+    yUnit: 'B',
+    isCount: true,
+  },
+  { name: 'fsyncs', title: 'fsyncs per operation', yLabel: 'fsyncs', yUnit: '', isCount: true },
 ] as const;
 
 function summarizeMetric(measured: MeasuredCell, name: (typeof loadMetrics)[number]['name']) {
@@ -43,13 +55,17 @@ export function buildLoadCharts({ name, suffix, cells }: Group): ChartDefinition
   const sorted = cells.toSorted((a, b) => loadSize(a.cell.load) - loadSize(b.cell.load));
   const xLabel = cells[0]?.cell.load.kind === 'open' ? 'offered rate' : 'clients';
   const subtitle = `${name}; total over all nodes`;
-  return loadMetrics.flatMap((metric) => {
+  // A fault may restart a node, which then loses its counts.
+  const hasFault = cells[0]?.cell.fault != null;
+  const metrics = loadMetrics.filter((metric) => !hasFault || !('isCount' in metric));
+  return metrics.flatMap((metric) => {
     const points = sorted.map((measured) => {
       const y = summarizeMetric(measured, metric.name);
       return { measured, x: formatLoadShort(measured.cell.load), y };
     });
     const file = `${metric.name}-by-load${suffix}`;
-    return buildChart(points, { ...metric, name: file, subtitle, xLabel });
+    const { title, yLabel, yUnit } = metric;
+    return buildChart(points, { name: file, title, subtitle, xLabel, yLabel, yUnit });
   });
 }
 
@@ -220,7 +236,7 @@ function buildChart(
   return {
     ...(isLogarithmic ? buildLatencyAxis('', values) : buildRateAxis(series)),
     ...texts,
-    subtitle: `${texts.subtitle}; ${explainMarks(series)}`,
+    subtitle: `${texts.subtitle}; ${explainMarks(series)}${explainTimeouts(points.some(({ y }) => y?.isLowerBound))}`,
     description: `${texts.title}. ${describeSeries(series, (x) => names[x] ?? '')}`,
     xAxis: 'names',
     names,
@@ -229,6 +245,11 @@ function buildChart(
     series,
     faults: [],
   };
+}
+
+/** Returns the end of the subtitle of a chart whose latencies may be only lower bounds. */
+export function explainTimeouts(hasTimeouts: boolean): string {
+  return hasTimeouts ? '; a request that timed out counts as its timeout' : '';
 }
 
 /** Explains the error bars of a chart, and its hollow points if it has any. */

@@ -12,6 +12,8 @@ export interface MeasuredSubject extends BenchSubject {
   readonly clientCpuUs: number;
   /** How its nodes reached each other, such as `proxies` or `namespaces`. */
   readonly network: string | null;
+  /** Its setting `electionMs`, which decides what the loss of a leader costs. Absent without a fault. */
+  readonly electionMs?: string | undefined;
 }
 
 /** Lists the systems that have a round. */
@@ -27,7 +29,8 @@ export function listMeasuredSubjects(bench: Bench): MeasuredSubject[] {
     if (medians.length === 0) return [];
     const facts = isObject(clusters) ? clusters[cells[0]?.system ?? ''] : undefined;
     const network = isObject(facts) && typeof facts.network === 'string' ? facts.network : null;
-    return { ...subject, clientCpuUs: Math.min(...medians), network };
+    const electionMs = cells.find(({ fault }) => fault !== null)?.settings.electionMs;
+    return { ...subject, clientCpuUs: Math.min(...medians), network, electionMs };
   });
 }
 
@@ -63,6 +66,11 @@ const clientCost: Term = {
   describe: ({ clientCpuUs }) => `${digits(clientCpuUs)} µs`,
 };
 
+const electionTimeout: Term = {
+  title: 'election timeout',
+  describe: ({ electionMs }) => (electionMs === undefined ? 'unknown' : `${electionMs} ms`),
+};
+
 /** The client's cost varies between rounds, and a smaller ratio may be that noise. */
 const minClientCostRatio = 2;
 
@@ -70,13 +78,15 @@ const minClientCostRatio = 2;
 export function listUnequalTerms(subjects: readonly MeasuredSubject[]): string[] {
   const costs = subjects.map(({ clientCpuUs }) => clientCpuUs);
   const costsDiffer = Math.max(...costs) >= minClientCostRatio * Math.min(...costs);
-  return [...terms, ...(costsDiffer ? [clientCost] : [])].flatMap(({ title, describe }) => {
-    const groups = [...Map.groupBy(subjects, describe)].map(([value, own]) => {
-      const names = joinWithAnd(own.map(({ name }) => shorten(name, 60)));
-      return `${shorten(value, 80)} (${names})`;
-    });
-    return groups.length > 1 ? `${title}: ${groups.join(' against ')}` : [];
-  });
+  return [...terms, electionTimeout, ...(costsDiffer ? [clientCost] : [])].flatMap(
+    ({ title, describe }) => {
+      const groups = [...Map.groupBy(subjects, describe)].map(([value, own]) => {
+        const names = joinWithAnd(own.map(({ name }) => shorten(name, 60)));
+        return `${shorten(value, 80)} (${names})`;
+      });
+      return groups.length > 1 ? `${title}: ${groups.join(' against ')}` : [];
+    },
+  );
 }
 
 /** Builds the table of the systems, with their versions and terms. */

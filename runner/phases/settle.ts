@@ -37,9 +37,6 @@ interface Poll {
   readonly results: ReadonlySet<string>;
 }
 
-/** BullMQ retries a stalled job after 60 to 90 s, and other job queues have similar defaults. */
-export const defaultDeadlineMs = 120_000;
-
 const minIntervalMs = 50;
 const maxIntervalMs = 2000;
 

@@ -5,7 +5,7 @@ import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
 import type { RunContext } from '../run-context.ts';
 import { splitByShard } from '../shards.ts';
 import { findLastFault } from './outages/late-faults.ts';
-import { defaultDeadlineMs } from './settle.ts';
+import { defaultDeadlineMs } from '../../core/verdict/settle-deadline.ts';
 import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 import { statements } from '../../core/verdict/signatures.ts';
 

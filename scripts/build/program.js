@@ -40,6 +40,10 @@ export async function bundleProgram(dist, entryPoints) {
       dir: join(dist, chunkDirectory),
       format: 'esm',
       comments: false,
+      codeSplitting: {
+        includeDependenciesRecursively: false,
+        groups: [{ debugName: 'short paths', name: createChunkNamer(dist, bundled) }],
+      },
     },
   });
   for (const path of modules) if (!kept.has(path)) rmSync(path);
@@ -47,6 +51,35 @@ export async function bundleProgram(dist, entryPoints) {
     const chunk = posix.relative(dirname(path), `${chunkDirectory}/${nameChunk(path)}.js`);
     writeFileSync(join(dist, path), `export * from './${chunk}';\n`);
   }
+}
+
+/** What every command loads, and what `dtest check` adds. These commands can be over in a fraction of a second. */
+const shortPaths = {
+  start: ['cli/main.js', 'cli/commands.js'],
+  check: ['cli/shared/ci/publisher.js', 'cli/check/check-files.js'],
+};
+
+/**
+ * By default, two modules share a chunk only if the same dynamic imports reach them, which splits the short
+ * paths into 170 chunks. Here only the entry points divide them, so that no thread or subprocess loads more
+ * than it imports, and the library loads nothing of the command line.
+ */
+function createChunkNamer(dist, entryPoints) {
+  const collect = (paths) =>
+    collectModules(
+      paths.map((path) => join(dist, path)),
+      listStaticImports,
+    );
+  const tiers = Object.entries(shortPaths).map(([name, paths]) => [name, collect(paths)]);
+  const others = entryPoints.filter((path) => !shortPaths.start.includes(path));
+  const reached = others.map((path) => collect([path]));
+  return (id) => {
+    const path = relative(dist, id);
+    const [tier] = tiers.find(([, modules]) => modules.has(id)) ?? [];
+    if (tier === undefined || entryPoints.includes(path)) return null;
+    const users = reached.flatMap((modules, at) => (modules.has(id) ? at : []));
+    return [tier, ...(path.startsWith('cli/') ? ['cli'] : []), ...users].join('-');
+  };
 }
 
 function nameChunk(path) {

@@ -76,6 +76,21 @@ it('every source directory is in the table', () => {
   expect(found.filter((name) => !(name in mayImport))).toEqual([]);
 });
 
+it('the start of a command loads no checker, system or runner, and no package but oclif', () => {
+  const loaded = new Set(['cli/main.ts', 'cli/commands.ts']);
+  for (const path of loaded) {
+    if (!path.endsWith('.ts')) continue;
+    const text = readFileSync(join(root, path), 'utf8');
+    for (const [, name = ''] of text.matchAll(/^(?:import|export) (?!type )[^;]*? from '(.+)';/gm))
+      loaded.add(name.startsWith('.') ? join(dirname(path), name) : name);
+  }
+  const isHeavy = (name: string): boolean =>
+    name.endsWith('.ts')
+      ? /^(?:checkers|nemesis|runner|systems|workloads)\//.test(name)
+      : !name.startsWith('node:') && name !== '@oclif/core';
+  expect([...loaded].filter(isHeavy)).toEqual([]);
+});
+
 describe.each(directories)('%s/', (directory) => {
   const paths = sources(join(root, directory));
 
