@@ -83,7 +83,7 @@ async function examineExecution(
   return examination;
 }
 
-/** A run races only if its faults have changed no read. A confirmed race needs no twin. */
+/** After a confirmed race, only the differences that the run itself has seen are worth further control runs. */
 async function examineAll(
   transcript: Transcript,
   controls: Controls,
@@ -93,10 +93,13 @@ async function examineAll(
     return examineFaults(transcript, controls, scope);
   if (races.kind !== 'search') return { verdict: judgeRepetition(races, controls), record: [] };
   const ofRaces = await examineSearch(races, controls);
-  if (ofRaces?.valid === 'invalid') return { verdict: ofRaces, record: [] };
+  if (ofRaces?.valid === 'invalid' && transcript.differences.length === 0) return { verdict: ofRaces, record: [] };
   controls.problem = undefined;
   const { verdict, record } = await examineFaults(transcript, controls, scope, races);
-  return { verdict: verdict.valid === 'invalid' ? verdict : (ofRaces ?? verdict), record };
+  if (verdict.valid !== 'invalid') return { verdict: ofRaces ?? verdict, record };
+  if (ofRaces?.valid !== 'invalid') return { verdict, record };
+  const parts = [verdict, ofRaces].flatMap((each) => each.parts ?? each);
+  return { verdict: { checker, valid: 'invalid', summary: verdict.summary, parts }, record };
 }
 
 async function examineFaults(

@@ -1,8 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { isLinux } from '../../core/host/platform.ts';
+import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { type ApiDefinition, replay, run, shrink } from '../../index.ts';
+import { type ApiDefinition, defineSystem, replay, run, shrink } from '../../index.ts';
 import { findNamespaceSupport } from '../../worlds/local/network-mode.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
 import { defineCounters } from '../testing/counters.system.ts';
@@ -88,6 +90,22 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
   ] as const)('blames no race for %s', async ([, bug]) => {
     expect((await simulate(bug, keepWrites(raise))).valid).not.toBe('invalid');
   });
+});
+
+it.skipIf(!isLinux() || !isInstalled('go'))('names the lock at which a goroutine was held', async () => {
+  const directory = join(import.meta.dirname, '../testing');
+  const system = defineSystem({
+    name: 'counters',
+    nodes: 1,
+    inMemory: true,
+    go: join(directory, 'counters'),
+    command: ({ program, address }) => [program, address],
+    api: { description: join(directory, 'counters.http'), without: [create, reset, remove] },
+  });
+  const { results } = (await run({ ...options, system, world: 'sim' })).run;
+  expect(results.causes?.[0]?.reproduction?.requests).toContainEqual(
+    expect.stringMatching(/held before a lock in \S*main\.go:24 \(main\.store\) ← /),
+  );
 });
 
 describe.skipIf(findNamespaceSupport().tools === undefined)('races on real nodes', () => {

@@ -1,6 +1,7 @@
 // The races of a run: those that it generates after its other rounds, or the one that its plan lists.
 import type { ApiDriver, ApiOperation } from '../../core/api/description.ts';
 import type { Race } from '../../core/api/script.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import type { RunContext } from '../../runner/run-context.ts';
 import type { Sequence } from '../perform/sequence.ts';
 import type { RequestSource } from '../requests/requests.ts';
@@ -28,7 +29,9 @@ export async function searchRaces(
     return { kind: 'skipped', reason: '`accept` lists every pair' };
   if (sequence.listReplicas().length > 0)
     return { kind: 'skipped', reason: 'they need a single node; use --nodes 1' };
-  if (differences.length > 0 || outage !== undefined)
+  // A program that loses writes with its power does so in most simulated seeds, and would never be raced.
+  const { hasVirtualTime } = worldTraits[context.run.test.plan.world];
+  if ((differences.length > 0 && !hasVirtualTime) || outage !== undefined)
     return { kind: 'skipped', reason: 'a fault had already changed an answer' };
   using client = connect(context);
   return await new Search(client, source, operations).perform();

@@ -1,0 +1,36 @@
+// A service of counters that releases its lock between the read and the write of an increment.
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"sync"
+)
+
+var (
+	lock     sync.Mutex
+	counters = map[string]int{}
+)
+
+func load(name string) int {
+	lock.Lock()
+	defer lock.Unlock()
+	return counters[name]
+}
+
+func store(name string, value int) {
+	lock.Lock()
+	defer lock.Unlock()
+	counters[name] = value
+}
+
+func main() {
+	http.HandleFunc("POST /counters/{name}/raise", func(_ http.ResponseWriter, r *http.Request) {
+		store(r.PathValue("name"), load(r.PathValue("name"))+1)
+	})
+	http.HandleFunc("GET /counters/{name}", func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, `{"value": %d}`, load(r.PathValue("name")))
+	})
+	panic(http.ListenAndServe(os.Args[1], nil))
+}
