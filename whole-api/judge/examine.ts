@@ -93,7 +93,8 @@ async function examineAll(
     return examineFaults(transcript, controls, scope);
   if (races.kind !== 'search') return { verdict: judgeRepetition(races, controls), record: [] };
   const ofRaces = await examineSearch(races, controls);
-  if (ofRaces?.valid === 'invalid' && transcript.differences.length === 0) return { verdict: ofRaces, record: [] };
+  if (ofRaces?.valid === 'invalid' && transcript.differences.length === 0)
+    return { verdict: ofRaces, record: [] };
   controls.problem = undefined;
   const { verdict, record } = await examineFaults(transcript, controls, scope, races);
   if (verdict.valid !== 'invalid') return { verdict: ofRaces ?? verdict, record };

@@ -6,7 +6,7 @@ import type { HeldThread } from '../../core/simulation/programs.ts';
 import type { StackFrame } from '../../core/simulation/stacks.ts';
 import { isDeletion } from '../requests/requests.ts';
 import type { RaceClient, Scope } from './client.ts';
-import { listNames } from './names.ts';
+import { isSameRequest, listNames } from './names.ts';
 import {
   type Observation,
   type Order,
@@ -89,8 +89,7 @@ export class Contest {
     { holds, starts }: Readonly<Record<'holds' | 'starts', number>>,
   ): RaceSchedule[] {
     const [a, b] = this.#race.pair;
-    const isSame = JSON.stringify([a.operation, a.args]) === JSON.stringify([b.operation, b.args]);
-    const sides: readonly Side[] = isSame ? [0] : [0, 1];
+    const sides: readonly Side[] = isSameRequest(a, b) ? [0] : [0, 1];
     const held = sides.flatMap((first) => {
       const { points } = this.#getCost(first);
       const count = Math.min(points, holds);

@@ -10,7 +10,7 @@ import type { Json } from '../../core/json.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import { isReference, listReferences } from '../observations/transcript.ts';
 import { isInventedName } from '../requests/literals.ts';
-import type { RequestSource, Send } from '../requests/requests.ts';
+import { type RequestSource, type Send, isDeletion } from '../requests/requests.ts';
 import type { RaceClient, Scope } from './client.ts';
 import { isFresh, mapLeaves, withParams } from './names.ts';
 
@@ -27,6 +27,8 @@ export interface EpisodeOptions {
   readonly operations: readonly ApiOperation[];
   /** The writes that the episode should have, the most wanted first. */
   readonly wanted: readonly ApiOperation[];
+  /** The placeholders, each after its operation, that have accepted a fresh name. Each episode adds to them. */
+  readonly freshSlots: Set<string>;
   readonly rng: Rng;
 }
 
@@ -35,6 +37,8 @@ const maxWrites = 14;
 const maxTurns = 40;
 /** An operation that is hopeless here would otherwise cost nine requests in every episode. */
 const maxRetries = 2;
+/** A wanted write that is refused is tried again as the last of so many. */
+const workflowLength = 3;
 /** How often a request takes the names of an earlier one. With 1, no two objects would be siblings. */
 const inheritedShares = [0.9, 0.9, 0.5];
 
@@ -43,17 +47,23 @@ export async function generateEpisode(options: EpisodeOptions): Promise<Episode 
   const { client, source, wanted, rng } = options;
   const writer = new EpisodeWriter(options);
   await source.forgetObjects(writer.send);
+  const writes = options.operations.filter(({ isRead }) => !isRead);
   const queue = [...wanted];
   for (let turn = 0; turn < maxTurns && writer.countWrites() < maxWrites; turn++) {
     if (writer.hasMetSilence || client.reader.isOver()) break;
     // The source's own choice creates the objects that the wanted writes need.
     const isDirected = writer.countWrites() > 0 && rng.float() < 0.6;
     const operation = isDirected ? queue.shift() : undefined;
-    const wasAccepted = await source.write(writer.send, operation, maxRetries);
-    if (operation !== undefined && !wasAccepted) queue.push(operation);
+    if (await source.write(writer.send, operation, maxRetries)) continue;
+    if (operation === undefined) continue;
+    // Descriptions list the steps of a workflow in their order, such as those of an upload in parts.
+    const end = writes.indexOf(operation) + 1;
+    for (const each of writes.slice(Math.max(0, end - workflowLength), end))
+      if (!isDeletion(each) || each === operation)
+        await source.write(writer.send, each, maxRetries);
   }
   if (writer.hasMetSilence) return undefined;
-  const reads = source.drawReads().map((read) => ({ ...read, args: writer.rename(read.args) }));
+  const reads = source.drawReads().map((read) => ({ ...read, args: writer.rename(read) }));
   return { steps: writer.steps, reads };
 }
 
@@ -72,9 +82,11 @@ class EpisodeWriter {
   readonly #fixedNames: ReadonlySet<string>;
   /** By the name of a field and its value, the first reference to it. */
   readonly #references = new Map<string, Reference>();
+  readonly #freshSlots: Set<string>;
   #nextId = 1;
 
-  constructor({ client, operations, rng }: EpisodeOptions) {
+  constructor({ client, operations, freshSlots, rng }: EpisodeOptions) {
+    this.#freshSlots = freshSlots;
     this.#scope = client.openScope();
     this.#rng = rng;
     this.#inheritedShare = rng.pick(inheritedShares);
@@ -89,25 +101,37 @@ class EpisodeWriter {
   readonly send: Send = async ({ operation, args }) => {
     const kind = this.#reads.has(operation) ? 'lookup' : 'write';
     const id = this.#nextId++;
-    const request = { kind, id, operation, args: this.#inherit(this.rename(args)) } as const;
+    const request = {
+      kind,
+      id,
+      operation,
+      args: this.#inherit(this.rename({ operation, args })),
+    } as const;
     const answer = (await this.#scope.send(request)) ?? { status: 404, body: null };
-    if (isAccepted(answer)) this.steps.push(request);
+    if (isAccepted(answer)) {
+      this.steps.push(request);
+      for (const [slot, value] of Object.entries(getParams(request)))
+        if (isFresh(value)) this.#freshSlots.add(`${operation} ${slot}`);
+    }
     this.hasMetSilence ||= answer.status === 0;
     return { id, answer };
   };
 
   /** Makes the invented names fresh, and gives each object one name, so that pairs can be found by their names. */
-  rename(args: Json): Json {
-    return mapLeaves(args, (leaf, [part]) => {
+  rename({ operation, args }: ApiRequest): Json {
+    return mapLeaves(args, (leaf, [part, slot]) => {
       if (typeof leaf === 'string')
         return isInventedName(leaf, part === 'params') ? { $fresh: leaf } : leaf;
-      if (!isReference(leaf)) return leaf;
+      if (!isReference(leaf) || isEntityTag(leaf)) return leaf;
       const value = String(this.#scope.follow(leaf));
-      const isFixed = part === 'params' && this.#fixedNames.has(value);
-      const name = isFixed ? 'a' : this.#scope.findFreshName(value);
+      // Where any name will do, another object's identifier would only lengthen the prefix.
+      const isNeedless =
+        part === 'params' &&
+        (this.#fixedNames.has(value) || this.#freshSlots.has(`${operation} ${slot}`));
+      const name = this.#scope.findFreshName(value) ?? (isNeedless ? 'a' : undefined);
       if (name !== undefined) return { $fresh: name };
-      // Different objects may have the same number, or the same entity tag.
-      if (/^\d+$/.test(value) || isEntityTag(leaf)) return leaf;
+      // Objects of different kinds may have the same number.
+      if (/^\d+$/.test(value)) return leaf;
       return this.#references.getOrInsert(`${leaf.$from.at(-1)} ${value}`, leaf);
     });
   }

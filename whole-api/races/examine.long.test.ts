@@ -92,21 +92,24 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
   });
 });
 
-it.skipIf(!isLinux() || !isInstalled('go'))('names the lock at which a goroutine was held', async () => {
-  const directory = join(import.meta.dirname, '../testing');
-  const system = defineSystem({
-    name: 'counters',
-    nodes: 1,
-    inMemory: true,
-    go: join(directory, 'counters'),
-    command: ({ program, address }) => [program, address],
-    api: { description: join(directory, 'counters.http'), without: [create, reset, remove] },
-  });
-  const { results } = (await run({ ...options, system, world: 'sim' })).run;
-  expect(results.causes?.[0]?.reproduction?.requests).toContainEqual(
-    expect.stringMatching(/held before a lock in \S*main\.go:24 \(main\.store\) ← /),
-  );
-});
+it.skipIf(!isLinux() || !isInstalled('go'))(
+  'names the lock at which a goroutine was held',
+  async () => {
+    const directory = join(import.meta.dirname, '../testing');
+    const system = defineSystem({
+      name: 'counters',
+      nodes: 1,
+      inMemory: true,
+      go: join(directory, 'counters'),
+      command: ({ program, address }) => [program, address],
+      api: { description: join(directory, 'counters.http'), without: [create, reset, remove] },
+    });
+    const { results } = (await run({ ...options, system, world: 'sim' })).run;
+    expect(results.causes?.[0]?.reproduction?.requests).toContainEqual(
+      expect.stringMatching(/held before a lock in main\.store \(\S*main\.go:24\) ← /),
+    );
+  },
+);
 
 describe.skipIf(findNamespaceSupport().tools === undefined)('races on real nodes', () => {
   it('finds two creations of one name', async () => {

@@ -24,6 +24,9 @@ const checker = 'api';
 const maxExamined = { simulated: 4, real: 2 };
 const maxShrinkTests = { simulated: 6, real: 2 };
 
+/** So few requests are easy to read, and nearly always needed. */
+const maxShortPrefix = 2;
+
 const noteTexts: Readonly<Record<Note, string>> = {
   refused: 'refused a request without an effect',
   partial: 'answered with a partial state',
@@ -61,7 +64,8 @@ export async function examineSearch(
 async function confirm(suspicion: Suspicion, controls: Controls): Promise<Verdict | undefined> {
   const { race } = suspicion;
   controls.problem = undefined;
-  const shrunk = isViolation(suspicion.outcome) ? await shrink(race, controls) : race;
+  const mayShrink = isViolation(suspicion.outcome) && race.prefix.length > maxShortPrefix;
+  const shrunk = mayShrink ? await shrink(race, controls) : race;
   let repetition = await repeat(shrunk, controls);
   // Shrinking may have turned it into noise.
   if (repetition?.kind !== 'confirmed' && shrunk !== race)

@@ -79,6 +79,12 @@ export function listNames({ args }: Pick<ScriptedRequest, 'args'>): Name[] {
   return names.filter(({ slot, sourceId }) => !hasSlot || (slot ?? sourceId) !== undefined);
 }
 
+export function isSameRequest(one: ScriptedRequest, other: ScriptedRequest): boolean {
+  return (
+    one.operation === other.operation && JSON.stringify(one.args) === JSON.stringify(other.args)
+  );
+}
+
 /** Replaces the placeholders of a request for which `params` has a value. */
 export function withParams(args: Json, params: Readonly<Record<string, Json | undefined>>): Json {
   return mapLeaves(args, (leaf, [part, slot = '']) =>

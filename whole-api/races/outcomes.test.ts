@@ -44,6 +44,13 @@ const models = {
       ['BA', [404, 204, null]],
     ],
   },
+  replacement: {
+    race: createRace('PUT /a/{id}', 'DELETE /a/{id}'),
+    orders: [
+      ['AB', [200, 204, null]],
+      ['BA', [200, 204, { n: 1, by: 'a' }]],
+    ],
+  },
   conditional: {
     race: createRace('PUT /a/{id}', 'PUT /a/{id} #2'),
     orders: [
@@ -82,6 +89,7 @@ it.for<[keyof typeof models, Seen, string]>([
   ['creations', [201, 409, { by: 'b' }], 'failed status 409'],
   ['deletions', [204, 204, null], 'deletedTwice'],
   ['deletions', [204, 204, { n: -1 }], 'damaged changed GET /a/{id}'],
+  ['replacement', [200, 204, { n: 2, by: 'b' }], 'damaged changed by'],
   ['conditional', [200, 200, { by: 'a' }], 'overruled both succeeded'],
 ])('the race of %s with the result %j is: %s', ([model, seen, expected]) => {
   expect(summarize(createOrders(model), seen)).toBe(expected);

@@ -204,7 +204,7 @@ export class SerialOrders {
   #describeDamage(differences: readonly (readonly Damage[])[]): Outcome {
     const open = differences
       .map((all) => all.filter((each) => !this.#isDeclared(nameDamage(each))))
-      .sort((one, other) => one.length - other.length);
+      .sort((one, other) => measureDistance(one) - measureDistance(other));
     if (open[0]?.length === 0) return { kind: 'note', note: 'accepted' };
     const isCommon = (one: Damage): boolean =>
       open.every((all) => all.some(({ read, field }) => read === one.read && field === one.field));
@@ -272,6 +272,11 @@ export class SerialOrders {
     this.#masks = { noises: [learnNoise(repetitions)], ignored: this.#declared.ignored };
     return this.#masks;
   }
+}
+
+/** An object that exists in only one of two states differs in all of its fields. */
+function measureDistance(damages: readonly Damage[]): number {
+  return damages.reduce((sum, { field }) => sum + (field === statusField ? 100 : 1), 0);
 }
 
 function hasSameStatuses(one: Observation, other: Observation): boolean {

@@ -4,7 +4,7 @@
 import type { Race, RaceRequest } from '../../core/api/script.ts';
 import { isDeletion } from '../requests/requests.ts';
 import type { Episode } from './episode.ts';
-import { type Name, isFresh, listNames, mapLeaves, redirect } from './names.ts';
+import { type Name, isFresh, isSameRequest, listNames, mapLeaves, redirect } from './names.ts';
 import { listReads } from './reads.ts';
 
 export interface Candidate {
@@ -49,9 +49,13 @@ function pairWith(first: RaceRequest, other: RaceRequest, episode: Episode): Can
   const differing = ofFirst.filter((one) => conflicts(one, ofSecond)).map(({ slot }) => slot);
   if (differing.length > 1) return undefined;
   const operations = [first.operation, second.operation] as const;
-  const ofRelation = first === other ? 0 : 0.2 + (isDirect ? 0 : 0.2) + 0.3 * differing.length;
+  const isSame = isSameRequest(first, second);
+  // Nearly every write first checks that its object or its parent exists.
+  const hasDeletion = operations.some((name) => isDeletion({ name }));
+  const ofRelation =
+    (isSame || hasDeletion ? 0 : 0.2) + (isDirect ? 0 : 0.3) + 0.3 * differing.length;
   return {
-    kind: JSON.stringify([operations.toSorted(), differing]),
+    kind: JSON.stringify([operations.toSorted(), differing, isSame]),
     operations,
     rank: second.kind === 'lookup' ? 1 : ofRelation,
     listRaces: () =>
@@ -101,7 +105,7 @@ function toRace(prefix: Race['prefix'], pair: Race['pair'], episode: Episode): R
 
 /**
  * The shortest prefix only creates the objects, because an earlier write like one of the pair would hide the
- * loss of that one. The next has all writes of those objects, and the last is the whole episode so far.
+ * loss of that one. The pair itself may create them too. The next has all writes of those objects, and the last is the whole episode so far.
  */
 function listPrefixes(pair: Race['pair'], steps: readonly RaceRequest[]): RaceRequest[][] {
   const before = steps.slice(0, steps.indexOf(pair[0]));
@@ -116,12 +120,14 @@ function listPrefixes(pair: Race['pair'], steps: readonly RaceRequest[]): RaceRe
     .filter(({ sourceId }) => sourceId === undefined)
     .flatMap((name) => related.find((step) => sharesName(listNames(step), [name])) ?? []);
   const writes = before.filter(({ kind }) => kind === 'write');
-  const prefixes = [creators, related, writes].map((chosen) => {
+  const prefixes = [creators, [], related, writes].map((chosen) => {
     const kept = addSources([...chosen, ...pair], steps);
     return steps.filter((step) => chosen.includes(step) || kept.has(step.id));
   });
   return prefixes.filter(
-    (prefix, at) => prefix.length !== prefixes[at - 1]?.length && !prefix.includes(pair[0]),
+    (prefix, at) =>
+      prefixes.findIndex(({ length }) => length === prefix.length) === at &&
+      !prefix.includes(pair[0]),
   );
 }
 

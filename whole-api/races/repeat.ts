@@ -176,7 +176,9 @@ class Repetition {
       later.push(kind === 'silent' ? attempt : await contest.readAgain(attempt));
     await contest.readOrdersAgain();
     const orders = kind === 'silent' ? bothOrders : contest.orders.listRelevant(first.attempt);
-    for (let turn = 0; turn < Math.max(minRepetitions.after, this.#attempts); turn++)
+    // Too few hits give no violation in any case.
+    const repetitions = Math.max(minRepetitions.after, this.#isEnough(hits) ? this.#attempts : 0);
+    for (let turn = 0; turn < repetitions; turn++)
       await contest.repeat(orders, turn % 2 === 0 ? first.attempt.schedule : undefined);
     return later
       .flatMap((attempt) => this.#reclassify(attempt) ?? [])

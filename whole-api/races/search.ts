@@ -12,8 +12,8 @@ import { type Note, type Outcome, isViolation, nameRule } from './outcomes.ts';
 import { type Candidate, listCandidates } from './pairs.ts';
 import type { RaceSearch, Suspicion } from './record.ts';
 
-/** The requests for each round of `--time`. A pair takes about 150. */
-const requestsPerRound = 1500;
+/** The requests for each round of `--time`. A pair takes about 100. */
+const requestsPerRound = 1000;
 /** On real nodes, races may take this share of the time that the faults have taken. */
 const realTimeShare = 0.25;
 const minRealMs = 2000;
@@ -37,6 +37,7 @@ export class Search {
   readonly #endNs: number;
   /** By the kind of a pair, and by an operation, how often it was raced. */
   readonly #turns = new Map<string, number>();
+  readonly #freshSlots = new Set<string>();
   readonly #used = new Set<string>();
   readonly #notes = new Map<Note, number>();
   readonly #suspicions = new Map<string, Suspicion>();
@@ -90,6 +91,7 @@ export class Search {
       source: this.#source,
       operations: this.#operations,
       wanted,
+      freshSlots: this.#freshSlots,
       rng: this.#rng,
     });
     this.#silentEpisodes = episode === undefined ? this.#silentEpisodes + 1 : 0;
@@ -106,8 +108,11 @@ export class Search {
       .filter(([kind]) => this.#countTurns(kind) < maxTurnsPerKind)
       .map(([kind, same]) => {
         const rank = Math.min(...same.map((each) => each.rank));
+        // An operation that needs a rare state may have no other chance.
+        const operations = same[0]?.operations ?? [];
+        const bonus = operations.some((name) => this.#countTurns(name) === 0) ? 0.3 : 0;
         // The seeds of a campaign must not all begin with the same pairs.
-        return { same, cost: this.#countTurns(kind) + rank + 0.5 * this.#rng.float() };
+        return { same, cost: this.#countTurns(kind) + rank - bonus + 0.8 * this.#rng.float() };
       })
       .sort((one, other) => one.cost - other.cost)
       .slice(0, pairsPerEpisode);
@@ -117,11 +122,13 @@ export class Search {
 
   async #tryCandidate(candidate: Candidate): Promise<void> {
     const { kind, operations } = candidate;
-    for (const race of candidate.listRaces()) {
+    const races = candidate.listRaces();
+    for (const race of races) {
       const contest = new Contest(this.#client, race);
       try {
         await contest.prepare();
         await contest.selectReads();
+        if (contest.orders.listReads().length === 0 && race !== races.at(-1)) continue;
         for (const name of [kind, ...operations]) this.#addTurns(name, 1);
         await this.#contest(contest, race);
         return;

@@ -1,6 +1,7 @@
 // The words of a confirmed race.
 import { type ApiAnswer, isAccepted } from '../../core/api/description.ts';
 import type { RaceRequest } from '../../core/api/script.ts';
+import type { StackFrame } from '../../core/simulation/stacks.ts';
 import type { Reproduction } from '../../core/verdict/cause.ts';
 import { count } from '../../reports/format.ts';
 import { Narrator } from '../judge/finding.ts';
@@ -182,12 +183,20 @@ function isSameDamage(one: Damage, other: Damage): boolean {
   return identify(one) === identify(other);
 }
 
-/** Returns a phrase such as `before a lock in main.go:42 (main.sell) ← main.go:17 (main.handle)`. */
+/** Returns a phrase such as `before a lock in main.sell (shop/main.go:42) ← main.handle (shop/main.go:17)`. */
 function describeHold({ point, stack }: Hold, limit: number): string {
-  const ofProgram = stack.filter(({ origin }) => origin !== 'runtime');
+  const ofProgram = stack.filter((frame) => !isOfLanguage(frame));
   const places = (ofProgram.length > 0 ? ofProgram : stack)
     .slice(0, limit)
-    .map(({ name, location }) => `${location} (${name})`);
+    .map(
+      ({ name, location }) =>
+        `${name.replace(/^[\w./-]*\//, '')} (${location.split('/').slice(-2).join('/')})`,
+    );
   const what = point === 'lock' ? 'a lock' : `its call of ${point}`;
   return places.length === 0 ? `before ${what}` : `before ${what} in ${places.join(' ← ')}`;
+}
+
+/** GDB does not know the standard library of a prebuilt Go program, which is in `src` of its toolchain. */
+function isOfLanguage({ origin, location }: StackFrame): boolean {
+  return origin === 'runtime' || (origin === 'library' && /\/go\/src\/[^./]+\//.test(location));
 }
