@@ -61,6 +61,14 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
     expect((await replay({ run: path, store, system: fixed, times: 1 })).valid).toBe('valid');
   });
 
+  it('names the race behind a crash', async () => {
+    const { valid, causes = [] } = await simulate('crashes', keepWrites(remove));
+    expect(valid).toBe('invalid');
+    expect(causes.flatMap(({ reproduction }) => reproduction?.requests ?? [])).toContainEqual(
+      expect.stringMatching(/^A: DELETE \S+ → no answer$/),
+    );
+  });
+
   it('passes a race that `accept` lists, and counts it', async () => {
     const accept = [`[${create}, ${create}] both succeeded`];
     const { valid, verdict } = await simulate('twice', { ...keepWrites(), accept });

@@ -44,6 +44,9 @@ def handle(method, name, headers):
         return 404
     if method == "DELETE":
         gap("fails")
+        gap("crashes")
+        if bug == "crashes" and name not in counters:
+            os._exit(1)
         return 204 if counters.pop(name, None) else 500
     if method == "PUT":
         if headers["if-match"] not in ("*", counter["tag"]):
