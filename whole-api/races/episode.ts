@@ -147,8 +147,9 @@ class EpisodeWriter {
     const inherited = Object.entries(model === undefined ? {} : getParams(model)).filter(
       ([slot, value]) =>
         isFresh(value) &&
-        isFresh(params[slot]) &&
-        (source !== undefined || this.#rng.float() < this.#inheritedShare),
+        (source === undefined
+          ? isFresh(params[slot]) && this.#rng.float() < this.#inheritedShare
+          : params[slot] !== reference),
     );
     return withParams(args, Object.fromEntries(inherited));
   }

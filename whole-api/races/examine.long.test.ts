@@ -34,7 +34,7 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
     expect(verdict.summary).toMatch(/^\d+ pairs of requests did no harm in \d+ races; 4 of 4/);
   });
 
-  it('finds a lost update, shrinks and replays it, and confirms its fix', async () => {
+  it('finds a lost update, shrinks it, and passes its replay after a fix', async () => {
     const source = JSON.stringify(join(import.meta.dirname, '../testing/counters.system.ts'));
     const [system, fixed] = ['lost', 'none'].map((bug) => {
       const file = join(store, `${bug}.system.mts`);
@@ -58,7 +58,13 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
       signature: 'api: a race changed value',
       run: { valid: 'invalid' },
     });
-    expect((await replay({ run: path, store, system: fixed, times: 1 })).valid).toBe('valid');
+    const { runs } = await replay({
+      run: shrunk.kind === 'run' ? shrunk.run.path : path,
+      store,
+      system: fixed,
+      budget: '1',
+    });
+    expect(runs[0]?.run.results.verdict.summary).toMatch(/^the saved race did no harm/);
   });
 
   it('names the race behind a crash', async () => {

@@ -128,7 +128,9 @@ export class Search {
       try {
         await contest.prepare();
         await contest.selectReads();
-        if (contest.orders.listReads().length === 0 && race !== races.at(-1)) continue;
+        // Without a prefix, a deletion may succeed although it has no object.
+        const isEmpty = race.prefix.length + contest.orders.listReads().length === 0;
+        if (isEmpty && race !== races.at(-1)) continue;
         for (const name of [kind, ...operations]) this.#addTurns(name, 1);
         await this.#contest(contest, race);
         return;
