@@ -7,7 +7,7 @@ import { count, plural } from '../reports/format.ts';
 import type { Execution } from '../runner/execution.ts';
 import type { Trial, TrialResult } from '../runner/procedure.ts';
 import { type Exchange, getCompleteTranscript, hasTranscript } from './observations/transcript.ts';
-import { perform } from './perform/phases.ts';
+import { perform } from './phases.ts';
 import { listAcceptedOperations } from './judge/gaps.ts';
 
 export const trial: Trial = {

@@ -2,7 +2,7 @@ import { apiOps } from '../core/api/description.ts';
 import type { ProceduralWorkload } from '../runner/procedure.ts';
 import { none } from '../workloads/generators/combinators.ts';
 import { judge } from './judge/examine.ts';
-import { perform } from './perform/phases.ts';
+import { perform } from './phases.ts';
 import { planner } from './plan.ts';
 import { trial } from './trial.ts';
 

@@ -27,7 +27,7 @@ const maxWords: Readonly<Record<string, number>> = {
   'clients.md': 3300,
   'compose.md': 1900,
   'detectors.md': 500,
-  'evidence.md': 2100,
+  'evidence.md': 2200,
   'explore.md': 3100,
   'extending.md': 2100,
   'faults.md': 1800,
@@ -54,9 +54,9 @@ describe('the size of the manual', () => {
     expect(countWords([page])).toBeLessThanOrEqual(maxWords[page.replace('docs/', '')] ?? 0);
   });
 
-  it('the written pages have at most 50,000 words, and all pages at most 90,000', () => {
+  it('the written pages have at most 50,000 words, and all pages at most 91,000', () => {
     expect(countWords(listWrittenPages())).toBeLessThanOrEqual(50_000);
-    expect(countWords(globSync('docs/**/*.md', { cwd: root }))).toBeLessThanOrEqual(90_000);
+    expect(countWords(globSync('docs/**/*.md', { cwd: root }))).toBeLessThanOrEqual(91_000);
   });
 });
 

@@ -140,7 +140,7 @@ const layers = {
     'attempts',
     'bugs',
   ],
-  'whole-api': ['observations', 'requests', 'perform', 'judge', '.'],
+  'whole-api': ['observations', 'requests', 'perform', 'races', 'judge', '.'],
   histories: ['.', 'mapping', 'events', 'formats', 'check', 'review'],
 };
 

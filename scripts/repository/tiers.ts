@@ -119,7 +119,7 @@ export const beyondGate: readonly string[] = [
   ]),
   ...listFiles('long', [
     'whole-api/judge/examine',
-    'whole-api/races/examine',
+    'whole-api/judge/races',
     'commands/shared/explain/explain-run',
     'commands/library',
     'commands/replay/distance',

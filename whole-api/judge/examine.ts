@@ -31,7 +31,7 @@ import {
   judgeRepetition,
   listRaceEntries,
   summarizeSearch,
-} from '../races/examine.ts';
+} from './races.ts';
 import { type RaceRecord, type RaceSearch, getRaces } from '../races/record.ts';
 import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 

@@ -5,10 +5,10 @@ import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 import { type RecordEntry, createUntried } from '../../core/verdict/obligations.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { count, plural } from '../../reports/format.ts';
-import type { Controls } from '../judge/controls.ts';
-import { shrinkSteps } from '../judge/steps.ts';
+import type { Controls } from './controls.ts';
+import { shrinkSteps } from './steps.ts';
 import { listReferences } from '../observations/transcript.ts';
-import { type Note, isViolation, nameRule } from './outcomes.ts';
+import { type Note, isViolation, nameRule } from '../races/outcomes.ts';
 import {
   type RaceRecord,
   type RaceRepetition,
@@ -16,8 +16,8 @@ import {
   type Suspicion,
   type Witness,
   getRaces,
-} from './record.ts';
-import { RaceStory, declareAccepted, describeSuspicion } from './story.ts';
+} from '../races/record.ts';
+import { RaceStory, declareAccepted, describeSuspicion } from './race-story.ts';
 
 const checker = 'api';
 /** Each costs a few control runs, and on real nodes the time to settle. */

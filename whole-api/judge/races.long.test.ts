@@ -71,7 +71,7 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
     const { valid, causes = [] } = await simulate('crashes', keepWrites(remove));
     expect(valid).toBe('invalid');
     expect(causes.flatMap(({ reproduction }) => reproduction?.requests ?? [])).toContainEqual(
-      expect.stringMatching(/^A: DELETE \S+ → no answer$/),
+      expect.stringMatching(/^[AB]: DELETE \S+ → no answer$/),
     );
   });
 

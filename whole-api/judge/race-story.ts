@@ -4,17 +4,17 @@ import type { RaceRequest } from '../../core/api/script.ts';
 import type { StackFrame } from '../../core/simulation/stacks.ts';
 import type { Reproduction } from '../../core/verdict/cause.ts';
 import { count } from '../../reports/format.ts';
-import { Narrator } from '../judge/finding.ts';
-import { formatEntry } from './accept.ts';
-import type { Hold } from './contest.ts';
+import { Narrator } from './finding.ts';
+import { formatEntry } from '../races/accept.ts';
+import type { Hold } from '../races/contest.ts';
 import {
   type Damage,
   type HarmfulOutcome,
   type Order,
   bothOrders,
   nameOutcome,
-} from './outcomes.ts';
-import type { Suspicion, Witness } from './record.ts';
+} from '../races/outcomes.ts';
+import type { Suspicion, Witness } from '../races/record.ts';
 
 const maxFrames = { line: 4, report: 40 };
 const maxBlockedGroups = 2;

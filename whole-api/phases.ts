@@ -1,14 +1,14 @@
 // The phases of the workload `api`. Its steps heal each fault and read everything back, so they replace both
 // the main phase and the recovery check.
-import { collectExecution } from '../../runner/execution.ts';
-import { finishPhase, inapplicable, unfinished } from '../../runner/phases/outcomes.ts';
-import { type Recording, finishRecording } from '../../runner/phases/recording.ts';
-import { performRace, searchRaces } from '../races/perform.ts';
-import type { RaceRecord, RacedExecution } from '../races/record.ts';
-import { Rounds } from './rounds.ts';
-import { Sequence } from './sequence.ts';
-import { ClusterFailure } from './step-faults.ts';
-import type { ApiExecution, Scope } from '../observations/transcript.ts';
+import { collectExecution } from '../runner/execution.ts';
+import { finishPhase, inapplicable, unfinished } from '../runner/phases/outcomes.ts';
+import { type Recording, finishRecording } from '../runner/phases/recording.ts';
+import { performRace, searchRaces } from './races/perform.ts';
+import type { RaceRecord, RacedExecution } from './races/record.ts';
+import { Rounds } from './perform/rounds.ts';
+import { Sequence } from './perform/sequence.ts';
+import { ClusterFailure } from './perform/step-faults.ts';
+import type { ApiExecution, Scope } from './observations/transcript.ts';
 
 /** A `trial` sends the writes of all groups, and compares nothing. */
 export async function perform(
