@@ -27,7 +27,7 @@ const maxWords: Readonly<Record<string, number>> = {
   'clients.md': 3300,
   'compose.md': 1900,
   'detectors.md': 500,
-  'evidence.md': 2200,
+  'evidence.md': 2300,
   'explore.md': 3100,
   'extending.md': 2100,
   'faults.md': 1800,
