@@ -120,7 +120,7 @@ it.skipIf(!isLinux() || !isInstalled('go'))(
     });
     const { results } = (await run({ ...options, system, world: 'sim' })).run;
     expect(results.causes?.[0]?.reproduction?.requests).toContainEqual(
-      expect.stringMatching(/held before a lock in main\.store \(\S*main\.go:24\) ← /),
+      expect.stringMatching(/held before a lock in main\.store \(\S*main\.go:23\) ← /),
     );
   },
 );

@@ -289,6 +289,8 @@ function hasSameStatuses(one: Observation, other: Observation): boolean {
  */
 export function nameRule({ pair }: Pick<Race, 'pair'>, outcome: HarmfulOutcome): string {
   if (outcome.kind === 'damaged') return `a race ${nameOutcome(outcome)}`;
+  // A lock that one request takes too early blocks requests at any path.
+  if (outcome.kind === 'silent') return 'no answer in a race';
   const [one = [], other = []] = pair.map(({ operation }) =>
     operation
       .replace(/^[A-Z]+ (?=\/)|\?.*| #\d+$/g, '')
@@ -297,5 +299,5 @@ export function nameRule({ pair }: Pick<Race, 'pair'>, outcome: HarmfulOutcome):
   );
   const length = one.findIndex((segment, at) => segment !== other[at]);
   const place = one.slice(0, length < 0 ? undefined : length).join('/') || '/';
-  return `${outcome.kind === 'silent' ? 'no answer' : nameOutcome(outcome)} in a race at ${place}`;
+  return `${nameOutcome(outcome)} in a race at ${place}`;
 }
