@@ -58,10 +58,15 @@ export function tuneForRun(): void {
   optimizeLater();
 }
 
-/** A long history passes through the heap again and again. By default, its garbage could grow to three times the live data. */
+/**
+ * A long history passes through the heap again and again. By default, its garbage could grow to three times the live
+ * data. Its events die young, although those of a check did not, and helper threads only contend for so few survivors.
+ */
 export function tuneForLongHistory(): void {
   if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;
   setFlagsFromString('--heap-growing-percent=50');
+  setFlagsFromString('--no-allocation-site-pretenuring');
+  setFlagsFromString('--no-parallel-scavenge');
 }
 
 /** Leaves TurboFan to the hottest functions, in work that takes seconds and spreads over thousands of them. */

@@ -85,7 +85,7 @@ export function formatViolationId(partAt: number, { id }: Violation): string {
   return `${partAt}.${id}`;
 }
 
-/** Looks up the operations and faults of one violation of a part. It reads the history again. Only the quoted one takes `causes`. */
+/** Looks up the operations and faults of one violation of a part. Only the quoted one takes `causes`. */
 export function resolveViolation(
   part: Verdict,
   violation: Violation,
@@ -93,8 +93,7 @@ export function resolveViolation(
   causes: readonly Cause[] = [],
 ): Counterexample {
   const { anomaly, summary, node = null } = violation;
-  const referenced = findReferenced(history, violation.references);
-  const neighbors = collectNeighbors(history, referenced);
+  const { referenced, neighbors } = lookUpOperations(history, violation);
   const { members: selected, followed } = addDependencies(violation, referenced, neighbors);
   const members = selected.map((each) => ({
     ...each,
@@ -135,17 +134,42 @@ export function visitOperations(history: History, visit: (operation: Operation) 
   for (const operation of readOperations(history)) visit(operation);
 }
 
-function findReferenced(history: History, references: readonly Reference[]): Member[] {
-  const found = new Map<Reference, Operation>();
-  const visit = (record: Operation): void => {
-    for (const each of references) if (each.matches(record)) found.set(each, record);
-  };
-  visitOperations(history, visit);
-  return references.flatMap((reference) => {
-    const { fallback, relevance, label, note } = reference;
-    const record = found.get(reference) ?? fallback;
+interface Lookup {
+  /** One for each reference of a violation. */
+  readonly records: readonly (Operation | undefined)[];
+  readonly neighbors: readonly Operation[];
+}
+
+/** The causes, the story and the reports resolve one violation in different copies of its verdict. Each pass over a long history takes seconds. */
+const lookups = new WeakMap<History, Map<string, Lookup>>();
+
+function lookUpOperations(
+  history: History,
+  { summary, references }: Violation,
+): { readonly referenced: readonly Member[]; readonly neighbors: readonly Operation[] } {
+  const known = lookups.getOrInsertComputed(history, () => new Map());
+  const key = JSON.stringify([summary, references.map(({ relevance }) => relevance)]);
+  const cached = known.get(key);
+  const isCurrent = cached?.records.every((each, at) => each && references[at]?.matches(each));
+  const lookup = isCurrent === true ? cached : undefined;
+  const records = lookup?.records ?? findRecords(history, references);
+  const referenced = references.flatMap(({ fallback, relevance, label, note }, at) => {
+    const record = records[at] ?? fallback;
     return record === undefined ? [] : { record, relevance, label, note };
   });
+  const neighbors = lookup?.neighbors ?? collectNeighbors(history, referenced);
+  if (known.size < maxLookups) known.set(key, { records, neighbors });
+  return { referenced, neighbors };
+}
+
+const maxLookups = 4;
+
+function findRecords(history: History, references: readonly Reference[]): Lookup['records'] {
+  const found = new Map<Reference, Operation>();
+  visitOperations(history, (record) => {
+    for (const each of references) if (each.matches(record)) found.set(each, record);
+  });
+  return references.map((each) => found.get(each));
 }
 
 /** Operations that are further from the violation than this many events are not examined. */

@@ -8,7 +8,7 @@ import { crc32, deflateSync } from 'node:zlib';
 export interface Bitmap {
   readonly width: number;
   readonly height: number;
-  readonly data: Uint8ClampedArray;
+  readonly data: Uint8Array | Uint8ClampedArray;
 }
 
 const signature = Buffer.from('\x89PNG\r\n\x1a\n', 'latin1');

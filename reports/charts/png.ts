@@ -40,9 +40,13 @@ const renderersBySize = new Map<PictureSize, Renderer>();
 export function renderPng(definition: ChartDefinition, size = pictureSize): Uint8Array {
   loadCanvas();
   const chart = getRenderer(size).renderChart(buildPictureConfig(definition, size));
-  const bitmap = chart.ctx.getImageData(0, 0, chart.canvas.width, chart.canvas.height);
+  const { canvas } = chart;
+  // A chart is opaque, so its raw pixels are its colors.
+  const png = encodePng({ width: canvas.width, height: canvas.height, data: canvas.data() });
   chart.destroy();
-  return encodePng(bitmap);
+  // This frees the pixels now. A finalizer would do so only after all charts of a report.
+  canvas.width = 1;
+  return png;
 }
 
 function getRenderer(size: PictureSize): Renderer {
