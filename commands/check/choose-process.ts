@@ -22,6 +22,8 @@ import { describeOutOfMemory } from './out-of-memory.ts';
  * reading or checking a file of this size blocks for more than seconds, except finding its evidence.
  */
 const maxInProcessBytes = 16_000_000;
+/** A stream creates much garbage, which the heap of the subprocess holds in less time and memory. */
+const maxInProcessStreamBytes = 2_000_000;
 const maxInProcessEvidenceMs = 600;
 /** A smaller file has too few operations for several keys with costly evidence. */
 const minSlowEvidenceBytes = 16_000;
@@ -57,7 +59,8 @@ export async function checkResponsively(
   subprocess: CheckProcess,
 ): Promise<CheckedFile> {
   if (hasFunctions(settings)) return checkSource(source, settings, callbacks);
-  if (source.bytes <= maxInProcessBytes && !alwaysNeedsSubprocess(settings)) {
+  const maxBytes = settings.options.stream ? maxInProcessStreamBytes : maxInProcessBytes;
+  if (source.bytes <= maxBytes && !alwaysNeedsSubprocess(settings)) {
     try {
       const onVerdict = source.bytes < minSlowEvidenceBytes ? undefined : findEvidenceQuickly;
       return await checkSource(source, settings, { ...callbacks, onVerdict });
