@@ -47,8 +47,9 @@ const latestFailures = new Map<string, ApiExamination>();
 const maxKeptFailures = 8;
 
 export async function judge(execution: Execution, context: JudgeContext): Promise<Judgment> {
-  if (!hasTranscript(execution)) return { checker: context.checker, record: [] };
-  const { verdict, record } = await examineExecution(execution, context);
+  const { verdict, record } = hasTranscript(execution)
+    ? await examineExecution(execution, context)
+    : { verdict: summarizeAbandoned(execution), record: [] };
   return { checker: { ...context.checker, check: () => verdict }, record };
 }
 
@@ -155,6 +156,12 @@ function mentionTransient(verdict: Verdict, { transient: [seen] }: Transcript): 
   if (seen === undefined || verdict.valid !== 'valid') return verdict;
   const note = `${describeDifference(seen.read.operation, seen.field)}, but returned by itself`;
   return { ...verdict, summary: `${verdict.summary}; ${note}` };
+}
+
+/** A run has no transcript if its nodes did not start, or if it was abandoned within a step. */
+function summarizeAbandoned({ cutShort }: Execution): Verdict {
+  const summary = ['the run did not finish', cutShort ?? ''].filter(Boolean).join(': ');
+  return { checker, valid: 'unknown', summary };
 }
 
 /** A run that has ended early gets no control runs, which would delay its end by minutes. */
