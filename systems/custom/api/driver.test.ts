@@ -25,7 +25,7 @@ it.for<[string, unknown]>([
   ['<R>&#34;&#x41;&amp;lt;<![CDATA[<&amp;>]]></R>', '"A&lt;<&amp;>'],
   ['<R><N>1</R>', '<R><N>1</R>'],
   ['<R/><S/>', '<R/><S/>'],
-  ['<!DOCTYPE R><R/>', '<!DOCTYPE R><R/>'],
+  ['<!DOCTYPE R [<!ENTITY e "x">]><R>&e;</R>', '<!DOCTYPE R [<!ENTITY e "x">]><R>&e;</R>'],
 ])('the XML %s has fields only if it is well-formed', ([text, expected]) => {
   const headers = { 'content-type': 'application/xml' };
   expect(toAnswer({ status: 200, text, headers }, addresses).body).toEqual(expected);
