@@ -89,7 +89,7 @@ describe('benchmark charts', () => {
 
   it('are limited in number, and the page counts the omitted ones', () => {
     const large = sampleBench({
-      nodes: [3, 5, 7, 9],
+      nodes: [3, 5, 7, 9, 11, 13],
       faults: [null, 'kill', 'pause'],
       clients: [1, 4],
       rounds: 1,

@@ -32,6 +32,10 @@ export const nullSystem: System = {
         counters: {},
       }),
     createLoadClient: (_, options) => nullClient(options),
+    close() {
+      values.clear();
+      return Promise.resolve();
+    },
   },
   settings: [],
   launch: { ports: [], image: { kind: 'bundled' }, command: () => [] },
@@ -40,7 +44,7 @@ export const nullSystem: System = {
 /** The node that is reported as leader. */
 const first = 'n1';
 
-/** Shared by all clients, which run in one thread. Cleared for every round. */
+/** Shared by all clients, which run in one thread. Cleared after every round. */
 const values = new Map<string, string>();
 
 /** Responses to deliver in the next event loop iteration. */
@@ -59,7 +63,6 @@ function defer(respond: () => void): void {
 }
 
 function nullClient({ onEnd }: LoadClientOptions): LoadClient {
-  values.clear();
   let isClosed = false;
   let wanted: string | null = null;
   const respond = (): void => {
