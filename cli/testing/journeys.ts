@@ -85,7 +85,7 @@ export function defineJourneys(world: 'docker' | 'local'): void {
       Array(4 * cells.length).fill('valid'),
     );
     const charts = globSync(join(project.path, 'store/latest/charts/*.png'));
-    expect(charts).toContainEqual(expect.stringContaining('rate-over-time'));
+    expect(charts).toContainEqual(expect.stringContaining('throughput-over-time'));
     const vectors = globSync(join(project.path, 'store/latest/charts/*.svg'));
     expect(vectors).toHaveLength(charts.length);
     for (const chart of charts) expect(await inkInTitle(chart), chart).toBeGreaterThan(1000);
