@@ -239,7 +239,7 @@ export async function recordRun(
     evaluate,
   ).catch((error: unknown) => {
     if (!(error instanceof Termination)) throw error;
-    return abort(new Error(`its check was ${error.message}; \`dtest report\` completes it`));
+    return abort(new Error(`its check was ${error.message}; \`dtest report\` checks its history`));
   });
   await assertStartsWithoutCrash(plan, parts, execution).catch(abort);
   const saved = describeTest();
