@@ -90,10 +90,10 @@ function summarizeGroup(group: BugGroup, input: BugInput, commandOf: CommandOf):
   const [best, path] = saved[0] ?? [mildest, null];
   const { title, identity } = best.bug;
   const isApproximate = uncertainRuns > 0 || (best.bug.isApproximate && !file?.logLine) === true;
-  // The varieties are those of whole runs.
+  // The varieties are those of whole runs, on one machine and in a merge. A shard's shortened run has another story.
   const otherExamples = listOtherVarieties(varieties, best.whole ?? best).map((each) => {
-    const [shown, itsPath] = saved.find(([{ line }]) => line === each.line) ?? [each, null];
-    return createExample(shown, itsPath, commandOf);
+    const kept = saved.find(([{ line, whole }]) => line === each.line && whole === undefined);
+    return createExample(each, kept?.[1] ?? null, commandOf);
   });
   return {
     ...(file === undefined

@@ -50,12 +50,10 @@ describe('sharded campaigns', () => {
     ];
     expect(merged.done).toBe(12);
     expect(comparable(merged)).toEqual(comparable(whole));
-    const listSavedSeeds = ({ bugs }: CampaignSummary): number[] =>
-      bugs.flatMap(({ otherExamples = [] }) =>
-        otherExamples.flatMap(({ path, seed }) => (path === null ? [] : seed)),
-      );
-    expect(listSavedSeeds(merged)).toEqual([2]);
-    expect(listSavedSeeds(whole)).toEqual([]);
+    // Its shard has kept only a shortened run of this seed, which shows another stale read.
+    expect(merged.bugs[0]?.otherExamples).toContainEqual(
+      expect.objectContaining({ seed: 2, path: null }),
+    );
     const again = await merge({ folders: [whole.path], store: at('again') });
     expect(resultsIn(merged)).toBe(resultsIn(again));
     const saved = merged.failures.flatMap(({ examples }) =>
