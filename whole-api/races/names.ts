@@ -1,5 +1,6 @@
 // Gives each execution of a race objects of its own, so that it needs no new process. Every invented name
 // gets the execution's tag. Answers lose that tag again, and whatever has only the tags of others.
+import { sameData } from '../../core/collections/same-data.ts';
 import type { FreshName, ScriptedRequest } from '../../core/api/script.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { isReference } from '../observations/transcript.ts';
@@ -80,9 +81,7 @@ export function listNames({ args }: Pick<ScriptedRequest, 'args'>): Name[] {
 }
 
 export function isSameRequest(one: ScriptedRequest, other: ScriptedRequest): boolean {
-  return (
-    one.operation === other.operation && JSON.stringify(one.args) === JSON.stringify(other.args)
-  );
+  return one.operation === other.operation && sameData(one.args, other.args);
 }
 
 /** Replaces the placeholders of a request for which `params` has a value. */

@@ -1,6 +1,6 @@
 // Compares what a race has done with what its serial orders do, and names the outcome.
 //
-// Few services are linearizable in every detail, and most deviations harm nobody. So only a few outcomes are
+// Few services are linearizable in every detail, and most deviations are harmless. So only a few outcomes are
 // violations, and a partial state that passes is a note.
 import {
   type ApiAnswer,

@@ -70,7 +70,7 @@ it('the child that races with the deletion of its parent is read by its own iden
   ]);
 });
 
-it('an execution sees only its own items, and those of nobody', () => {
+it('an execution sees only its own items, and those without a tag', () => {
   const answer = {
     items: [{ n: 'aqz00001' }, { n: 'aqz00002' }, { n: 'c' }],
     aqz00001: 1,

@@ -104,8 +104,9 @@ function toRace(prefix: Race['prefix'], pair: Race['pair'], episode: Episode): R
 }
 
 /**
- * The shortest prefix only creates the objects, because an earlier write like one of the pair would hide the
- * loss of that one. The pair itself may create them too. The next has all writes of those objects, and the last is the whole episode so far.
+ * The first prefix only creates the objects, because an earlier write like one of the pair would hide the loss of
+ * that one. The second leaves their creation to the pair itself. The third has all writes of those objects, and the
+ * last is the whole episode so far.
  */
 function listPrefixes(pair: Race['pair'], steps: readonly RaceRequest[]): RaceRequest[][] {
   const before = steps.slice(0, steps.indexOf(pair[0]));
