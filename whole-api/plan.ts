@@ -129,7 +129,7 @@ function orderCycle(kinds: readonly NemesisChoice[], rng: Rng): NemesisChoice[] 
     : [...order.filter((each) => each !== lastRestart), lastRestart];
 }
 
-/** Gives a plan one client, and a simulation in which only its faults disturb the nodes. Throws if an option rules that out. */
+/** Gives a plan one client, and a simulation in which only its faults disturb the nodes, but which keeps its race detector. Throws if an option rules that out. */
 function finishPlan(
   plan: Plan,
   { launch: { databases = [] } }: System,
@@ -161,6 +161,7 @@ function finishPlan(
     ...defaultEnvironment,
     clocks: { ...conditions.clocks, drift: 0 },
     isStartSaved: true as const,
+    ...(conditions.detectsRaces && { detectsRaces: conditions.detectsRaces }),
   };
   return { ...plan, concurrency: 1, ...(calm && { conditions: calm }) };
 }
