@@ -42,7 +42,7 @@ const maxWords: Readonly<Record<string, number>> = {
   'topologies.md': 1900,
   'troubleshooting.md': 1600,
   'verdicts.md': 2000,
-  'whole-api.md': 1900,
+  'whole-api.md': 1700,
 };
 
 function countWords(pages: readonly string[]): number {
