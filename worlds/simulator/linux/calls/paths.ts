@@ -196,13 +196,11 @@ export const pathCalls: Calls = {
     return 0;
   },
   linkat(context, [fromAt, from, toAt, to, flags]) {
-    if (hasFlag(flags, atFlags.emptyPath)) refuse('linkat with AT_EMPTY_PATH');
-    const inode = findInode(
-      context,
-      fromAt,
-      from,
-      hasFlag(flags, atFlags.follow) ? 0 : atFlags.noFollow,
-    );
+    const follow = hasFlag(flags, atFlags.follow) ? 0 : atFlags.noFollow;
+    const inode = findInode(context, fromAt, from, follow | (flags & atFlags.emptyPath));
+    // Devices, pipes and shared memory have file systems of their own.
+    const isInMemory = inode.parent === undefined && inode !== context.files.root;
+    if (isInMemory || inode.type === fileTypes.device) fail('EXDEV');
     addName(context, locate(context, toAt, to), inode);
     return 0;
   },

@@ -3,7 +3,14 @@ import type { Disk } from '../disk/disk.ts';
 import type { Slot } from '../disk/journal.ts';
 import { fail } from '../errors.ts';
 import { Content, type ContentStore, type InitialContent } from './content.ts';
-import { Directory, type Inode, RegularFile, Symlink, permissions } from './inodes.ts';
+import {
+  DescriptorLink,
+  Directory,
+  type Inode,
+  RegularFile,
+  Symlink,
+  permissions,
+} from './inodes.ts';
 
 /** The last component of a path. */
 export interface Entry {
@@ -74,6 +81,7 @@ export class FileSystem {
     const { directory, inode, hasTrailingSlash } = entry;
     if (!(inode instanceof Symlink) || (isCreation && hasTrailingSlash)) return entry;
     if (budget.symlinks-- === 0) fail('ELOOP');
+    if (inode instanceof DescriptorLink) return { ...entry, inode: inode.file };
     return this.follow(
       this.locate(directory, inode.target + (hasTrailingSlash ? '/' : ''), budget),
       isCreation,

@@ -88,6 +88,16 @@ export class Symlink extends Inode {
   }
 }
 
+/** A link in /proc to an open file. It leads to the file itself, which may have lost its name or never had one. */
+export class DescriptorLink extends Symlink {
+  readonly file: Inode;
+
+  constructor(file: Inode) {
+    super(file.links > 0 ? file.getPath() : `${file.getPath()} (deleted)`);
+    this.file = file;
+  }
+}
+
 /** The entries of a directory that are created only when a program asks for them. */
 export interface DirectorySource {
   /** Whether each lookup creates its entry again, as in /proc. */

@@ -8,7 +8,13 @@ import { mounts } from '../files/constant-files.ts';
 import { drawBytes } from '../files/devices.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { install, installText, makeDirectories } from '../files/initial-files.ts';
-import { Directory, type DirectorySource, Inode, Symlink } from '../files/inodes.ts';
+import {
+  DescriptorLink,
+  Directory,
+  type DirectorySource,
+  Inode,
+  Symlink,
+} from '../files/inodes.ts';
 import { OpenFile } from '../files/open-file.ts';
 import { maxFds } from '../protocol.ts';
 import type { Process } from './state.ts';
@@ -145,8 +151,8 @@ function linkToDescriptor({ descriptors, files }: Process, fd: number): Inode {
   const target = descriptors.find(fd)?.target;
   if (target?.inode.type === fileTypes.socket)
     return new Symlink(`socket:[${files.getNumber(target.inode)}]`);
-  return target instanceof OpenFile && target.inode.links > 0
-    ? new Symlink(target.inode.getPath())
+  return target instanceof OpenFile
+    ? new DescriptorLink(target.inode)
     : new Inode(fileTypes.device, 0o600);
 }
 

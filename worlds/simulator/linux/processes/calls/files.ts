@@ -77,20 +77,6 @@ function openUnnamed(process: Process, [at, path, flags, mode]: Arguments): numb
   return descriptors.add(new OpenFile(file, files.disk), flags);
 }
 
-/** An unnamed file gets its name through its descriptor. */
-function link(process: Process, args: Arguments): Outcome {
-  const [fromAt, from, toAt, to, flags] = args;
-  const path = process.memory.loadPath(from);
-  const fd =
-    path === '' && hasFlag(flags, atFlags.emptyPath)
-      ? fromAt
-      : /^\/proc\/\w+\/fd\/(\d+)$/.exec(path)?.[1];
-  if (fd === undefined) return makeCall(process, 'linkat', args);
-  const { inode } = process.descriptors.get(Number(fd)).target;
-  process.files.link(locate(process, toAt, to), inode.parent === undefined ? fail('EXDEV') : inode);
-  return 0;
-}
-
 const maxPreloadedBytes = 1 << 17;
 
 function open(process: Process, [at, path, flags, mode]: Arguments): Outcome {
@@ -124,7 +110,6 @@ export const fileCalls: Calls = {
     harmlessCommands.has(args[1]) && process.descriptors.has(args[0])
       ? 0
       : makeCall(process, 'fcntl', args),
-  linkat: link,
   openat: open,
   open: (process, [path, flags, mode]) =>
     open(process, [workingDirectory, path, flags, mode, 0, 0]),

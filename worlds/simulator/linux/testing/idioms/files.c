@@ -21,6 +21,25 @@ IDIOM(unnamed_file) {
   SHOW(unlink(name));
 }
 
+IDIOM(descriptor_links) {
+  const int file = open("/dev/shm", O_TMPFILE | O_RDWR, 0600);
+  const int descriptors = open("/proc/self/fd", O_RDONLY);
+  char name[64];
+  char number[16];
+  struct stat status = {0};
+  snprintf(name, sizeof name, "/dev/shm/dtest-idiom-%d", getpid());
+  snprintf(number, sizeof number, "%d", file);
+  SHOW(write(file, "abc", 3));
+  SHOW(fstatat(descriptors, number, &status, 0));
+  SHOW(status.st_size);
+  SHOW(read(openat(descriptors, number, O_RDONLY), bytes, 9));
+  SHOW(linkat(descriptors, number, AT_FDCWD, name, AT_SYMLINK_FOLLOW));
+  SHOW(read(open(name, O_RDONLY), bytes, 9));
+  SHOW(unlink(name));
+  snprintf(number, sizeof number, "%d", memfd_create("memory", 0));
+  SHOW(linkat(descriptors, number, AT_FDCWD, name, AT_SYMLINK_FOLLOW));
+}
+
 static long get_size(int fd) {
   struct stat file;
   return fstat(fd, &file) < 0 ? -1 : file.st_size;
