@@ -27,7 +27,12 @@ func store(name string, value int) {
 
 func main() {
 	http.HandleFunc("POST /counters/{name}/raise", func(_ http.ResponseWriter, r *http.Request) {
-		store(r.PathValue("name"), load(r.PathValue("name"))+1)
+		value := load(r.PathValue("name"))
+		// The simulator sees no lock of a prebuilt program. Go inlines this call.
+		if len(os.Args) > 2 {
+			os.Open(os.Args[2])
+		}
+		store(r.PathValue("name"), value+1)
 	})
 	http.HandleFunc("GET /counters/{name}", func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, `{"value": %d}`, load(r.PathValue("name")))

@@ -31,7 +31,9 @@ export interface Processor {
     readonly version: { readonly name: string; readonly hash: number };
   };
   /** The offsets of two registers in the guest's `Frame`. */
-  readonly frameOffsets: Readonly<Record<'stackPointer' | 'programCounter', number>>;
+  readonly frameOffsets: Readonly<
+    Record<'stackPointer' | 'framePointer' | 'programCounter', number>
+  >;
   /** The system calls that the C library makes for `rename` and `unlink`. */
   readonly renameAndUnlink: readonly string[];
   /** Finds the instructions that the guest emulates and that no kernel traps, and replaces them with ones that fault. */

@@ -12,7 +12,7 @@ export const arm64: Processor = {
       .split(' ')
       .reduce((bits, name) => bits | (arm64Features.get(name) ?? 0), 0),
   vdso: { prefix: '__kernel_', version: { name: 'LINUX_2.6.39', hash: 0x75fcb89 } },
-  frameOffsets: { stackPointer: 432, programCounter: 440 },
+  frameOffsets: { stackPointer: 432, framePointer: 416, programCounter: 440 },
   renameAndUnlink: ['renameat', 'unlinkat'],
   findPatches,
   listUncontrolled: () => [

@@ -22,8 +22,11 @@ const { frameOffsets } = processor;
 const liveState = 1;
 const executableFlag = 1;
 
+export type Registers = Readonly<Record<keyof typeof frameOffsets, number>>;
+
 export interface GuestThread {
   readonly id: number;
+  readonly address: number;
   /** Its latest system call. */
   readonly call: string;
   /** The address of the futex at which it waits, or 0. */
@@ -48,6 +51,7 @@ export function listThreads({ memory, symbols }: Image): GuestThread[] {
     const call = readLong(bytes, threadFields.call);
     threads.push({
       id: bytes.readInt32LE(threadFields.id),
+      address,
       call: describeCall(call),
       futex: readLong(bytes, threadFields.futex),
       selection: `with language c -- set var {long} ${symbols.shownThread} = ${address}`,
@@ -57,16 +61,19 @@ export function listThreads({ memory, symbols }: Image): GuestThread[] {
 }
 
 /** Returns where the thread is that GDB shows first. At an exit, it is the thread that ends the process. */
-export function readShownRegisters({
-  memory,
-  symbols,
-}: Image): Record<keyof typeof frameOffsets, number> {
+export function readShownRegisters(image: Image): Registers {
+  return readRegisters(image, readLong(image.memory.load(image.symbols.shownThread, 8), 0));
+}
+
+/** Takes the address of a thread. */
+export function readRegisters({ memory }: Image, thread: number): Registers {
   const read = (address: number): number => readLong(memory.load(address, 8), 0);
-  const frame = read(read(symbols.shownThread) + threadFields.frame);
+  const frame = read(thread + threadFields.frame);
   // A signal can end a process before its first trap.
-  if (frame === 0) return { stackPointer: 0, programCounter: 0 };
+  if (frame === 0) return { stackPointer: 0, framePointer: 0, programCounter: 0 };
   return {
     stackPointer: read(frame + frameOffsets.stackPointer),
+    framePointer: read(frame + frameOffsets.framePointer),
     programCounter: read(frame + frameOffsets.programCounter),
   };
 }

@@ -5,7 +5,8 @@ import { fromName } from '../../linux/abi.ts';
 import { allowDebugger } from '../../linux/debugging.ts';
 import type { Process } from '../../linux/processes/state.ts';
 import { type Image, getImage } from '../loader/image.ts';
-import { listSymbolCommands, listThreads } from './gdb.ts';
+import { listSymbolCommands, listThreads, readRegisters } from './gdb.ts';
+import { readGoStack } from './go-stacks.ts';
 
 const maxFrames = 64;
 const timeoutMs = 120_000;
@@ -57,7 +58,7 @@ export function readStacks(guest: Process, project: string): ThreadStack[] {
   });
 }
 
-/** Returns the stack of a thread that is in a system call. It is empty without GDB. */
+/** Returns the stack of a thread that is in a system call. It is empty without GDB, unless the code is Go's. */
 export function readCallStack(
   guest: Process,
   caller: number | undefined,
@@ -66,6 +67,8 @@ export function readCallStack(
   const image = getImage(guest);
   const thread = listThreads(image).find(({ id }) => id === caller);
   if (thread === undefined) return [];
+  const ofGo = readGoStack(image, readRegisters(image, thread.address), { project, maxFrames });
+  if (ofGo !== undefined) return ofGo;
   const [trace = ''] = runBacktraces(image, [[thread.selection]]);
   return parseFrames(trace, image, project).filter(
     (frame) => isNamed(frame) && (!isInterpreted(guest) || frame.origin === 'own'),

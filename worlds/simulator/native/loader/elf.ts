@@ -95,7 +95,7 @@ function listSections(file: Buffer): Section[] {
   );
 }
 
-function findSection(file: Buffer, name: string): Section | undefined {
+export function findSection(file: Buffer, name: string): Section | undefined {
   const sections = listSections(file);
   const namesOffset = sections[file.readUInt16LE(62)]?.offset ?? 0;
   return sections.find(({ nameOffset }) => readString(file, namesOffset + nameOffset) === name);
