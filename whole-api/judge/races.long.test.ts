@@ -1,5 +1,7 @@
+// cspell:ignore ldflags openat
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { isLinux } from '../../core/host/platform.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
@@ -106,26 +108,55 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
   });
 });
 
-it.skipIf(!isLinux() || !isInstalled('go'))(
-  'names the lock at which a goroutine was held',
-  async () => {
-    const directory = join(import.meta.dirname, '../testing');
-    const system = defineSystem({
-      name: 'counters',
-      nodes: 1,
-      inMemory: true,
-      go: join(directory, 'counters'),
-      command: ({ program, address }) => [program, address],
-      api: { description: join(directory, 'counters.http'), without: [create, reset, remove] },
-    });
+describe.skipIf(!isLinux() || !isInstalled('go'))('the hold of a goroutine', () => {
+  const directory = join(import.meta.dirname, '../testing');
+  const api = { description: join(directory, 'counters.http'), without: [create, reset, remove] };
+  const common = { name: 'counters', nodes: 1, inMemory: true, api };
+  const go = join(directory, 'counters');
+
+  async function listRequests(system: ReturnType<typeof defineSystem>) {
     const { results } = (await run({ ...options, system, world: 'sim' })).run;
-    expect(results.causes?.[0]?.reproduction?.requests).toContainEqual(
+    return results.causes?.[0]?.reproduction?.requests;
+  }
+
+  it('names its lock', async () => {
+    const system = defineSystem({
+      ...common,
+      go,
+      command: ({ program, address }) => [program, address],
+    });
+    expect(await listRequests(system)).toContainEqual(
       expect.stringMatching(/held before a lock in main\.store \(\S*main\.go:23\) ← /),
     );
-  },
-);
+  });
+
+  it.skipIf(whyMachineUnsupported() !== null)('names its call in a stripped program', async () => {
+    const program = join(store, 'stripped');
+    await execa('go', ['build', '-ldflags=-s -w', '-o', program], { cwd: go });
+    const system = defineSystem({
+      ...common,
+      command: ({ address }) => [program, address, 'missing'],
+    });
+    expect(await listRequests(system)).toContainEqual(
+      expect.stringMatching(/its call of openat in main\.main\.func1 \(\S*main\.go:33\)\)$/),
+    );
+  });
+});
 
 describe.skipIf(findNamespaceSupport().tools === undefined)('races on real nodes', () => {
+  it('races as much if the service is slow', async () => {
+    const system = defineCounters('slow', keepWrites());
+    const { results } = (await run({ ...options, system, world: 'local', time: '1s' })).run;
+    const fast = await run({
+      ...options,
+      system: defineCounters('none', keepWrites()),
+      world: 'local',
+      time: '1s',
+    });
+    expect(results.verdict.summary).toMatch(/^\d+ pairs of requests did no harm/);
+    expect(results.verdict.summary).toBe(fast.run.results.verdict.summary);
+  });
+
   it('finds two creations of one name', async () => {
     const system = defineCounters('twice', keepWrites());
     const { results } = (await run({ ...options, system, world: 'local' })).run;

@@ -122,3 +122,13 @@ it('a bug is named after the object of its pair', () => {
     'both succeeded in a race at /a/{}',
   );
 });
+
+it('a hang is named after its pair, whichever request hangs', () => {
+  const nameHang = (a: string, b: string): string => {
+    const race = createRace(a, b);
+    return nameRule(race, { kind: 'silent', request: race.pair[0] });
+  };
+  expect(nameHang('PUT /a', 'DELETE /a')).toBe('no answer in a race of DELETE /a and PUT /a');
+  expect(nameHang('DELETE /a', 'PUT /a')).toBe(nameHang('PUT /a', 'DELETE /a'));
+  expect(nameHang('PATCH /a', 'PUT /a')).not.toBe(nameHang('PUT /a', 'DELETE /a'));
+});

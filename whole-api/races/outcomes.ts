@@ -284,13 +284,16 @@ function hasSameStatuses(one: Observation, other: Observation): boolean {
 }
 
 /**
- * Names the bug that an outcome shows: what was damaged, or else the object of the pair. One lost update shows in
- * many pairs, so they are no part of it. Bug files have these names.
+ * Names the bug that an outcome shows: what was damaged, what hung, or else the object of the pair. One lost update
+ * shows in many pairs, so they are no part of it. Bug files have these names.
  */
 export function nameRule({ pair }: Pick<Race, 'pair'>, outcome: HarmfulOutcome): string {
   if (outcome.kind === 'damaged') return `a race ${nameOutcome(outcome)}`;
-  // A lock that one request takes too early blocks requests at any path.
-  if (outcome.kind === 'silent') return 'no answer in a race';
+  // Which of the two gets no answer depends on the schedule. Stacks would say more, but only some worlds have them.
+  if (outcome.kind === 'silent') {
+    const operations = pair.map(({ operation }) => operation).sort();
+    return `no answer in a race of ${operations.join(' and ')}`;
+  }
   const [one = [], other = []] = pair.map(({ operation }) =>
     operation
       .replace(/^[A-Z]+ (?=\/)|\?.*| #\d+$/g, '')

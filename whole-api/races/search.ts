@@ -2,9 +2,9 @@
 import type { ApiOperation } from '../../core/api/description.ts';
 import type { Race, RaceSchedule } from '../../core/api/script.ts';
 import { type Rng, rngOf } from '../../core/math/rng.ts';
-import { roundMs } from '../observations/transcript.ts';
 import type { RequestSource } from '../requests/requests.ts';
 import { isDeclared } from './accept.ts';
+import { countRequests, drawPriority } from './budget.ts';
 import type { RaceClient } from './client.ts';
 import { type Attempt, Contest, SilentNode, UnusableRace } from './contest.ts';
 import { generateEpisode } from './episode.ts';
@@ -12,11 +12,6 @@ import { type Note, type Outcome, isViolation, nameRule } from './outcomes.ts';
 import { type Candidate, listCandidates } from './pairs.ts';
 import type { RaceSearch, Suspicion } from './record.ts';
 
-/** The requests for each round of `--time`. A pair takes about 100. */
-const requestsPerRound = 1000;
-/** On real nodes, races may take this share of the time that the faults have taken. */
-const realTimeShare = 0.25;
-const minRealMs = 2000;
 /** The attempts for each pair. Requests that only start together seldom meet between two locks. */
 const attemptCounts = { virtual: { holds: 8, starts: 2 }, real: { holds: 0, starts: 12 } };
 /** A second turn has other values and other points. The races of a small API end after that. */
@@ -34,7 +29,6 @@ export class Search {
   readonly #operations: readonly ApiOperation[];
   readonly #rng: Rng;
   readonly #maxRequests: number;
-  readonly #endNs: number;
   /** By the kind of a pair, and by an operation, how often it was raced. */
   readonly #turns = new Map<string, number>();
   readonly #freshSlots = new Set<string>();
@@ -48,20 +42,12 @@ export class Search {
 
   /** `source` has learned in the earlier rounds what the service accepts. */
   constructor(client: RaceClient, source: RequestSource, operations: readonly ApiOperation[]) {
-    const { recorder, test } = client.run;
-    const { seed, timeMs, faults, ops } = test.plan;
+    const { plan } = client.run.test;
     this.#client = client;
     this.#source = source;
     this.#operations = operations;
-    this.#rng = rngOf(seed, 'races');
-    const ofTime = requestsPerRound * Math.max(1, Math.round(timeMs / roundMs));
-    this.#maxRequests = ops === 0 ? ofTime : Math.min(ops, ofTime);
-    const nowMs = recorder.nowNs() / 1e6;
-    const realMs = Math.max(
-      minRealMs,
-      faults.length === 0 ? timeMs - nowMs : realTimeShare * nowMs,
-    );
-    this.#endNs = client.hasVirtualTime ? Infinity : 1e6 * (nowMs + realMs);
+    this.#rng = rngOf(plan.seed, 'races');
+    this.#maxRequests = countRequests(plan);
   }
 
   async perform(): Promise<RaceSearch> {
@@ -110,9 +96,9 @@ export class Search {
         const rank = Math.min(...same.map((each) => each.rank));
         // An operation that needs a rare state may have no other chance.
         const operations = same[0]?.operations ?? [];
-        const bonus = operations.some((name) => this.#countTurns(name) === 0) ? 0.3 : 0;
-        // The seeds of a campaign must not all begin with the same pairs.
-        return { same, cost: this.#countTurns(kind) + rank - bonus + 0.8 * this.#rng.float() };
+        const factor = operations.some((name) => this.#countTurns(name) === 0) ? 0.5 : 1;
+        const priority = drawPriority({ kind, rank }, this.#client.run.test.plan.seed);
+        return { same, cost: this.#countTurns(kind) + factor * priority };
       })
       .sort((one, other) => one.cost - other.cost)
       .slice(0, pairsPerEpisode);
@@ -212,10 +198,8 @@ export class Search {
   }
 
   #isOver(): boolean {
-    const { reader, requestCount, run } = this.#client;
+    const { reader, requestCount } = this.#client;
     if (this.#problem !== undefined) return true;
-    const mayEnd = this.#counts.pairs > 0 && this.#silentEpisodes === 0;
-    const isLate = mayEnd && run.recorder.nowNs() > this.#endNs;
-    return this.#hasMetHang || isLate || requestCount >= this.#maxRequests || reader.isOver();
+    return this.#hasMetHang || requestCount >= this.#maxRequests || reader.isOver();
   }
 }

@@ -29,6 +29,8 @@ def create():
 
 
 def handle(method, name, headers):
+    if bug == "slow":
+        time.sleep(0.02)
     counter = counters.get(name)
     if method == "PUT" and "if-match" not in headers:
         if counter:
