@@ -199,3 +199,16 @@ it('warns that an eviction erases the emptyDir of a server', () => {
   expect(describeRole({})).toBeUndefined();
   expect(describeRole({ kind: 'server' })).toContain('delete-pod and evict erase');
 });
+
+it('leaves out the autoscaler of the nodes, and keeps that of another workload', () => {
+  const objects = ['db', 'cache'].map(
+    (name) => `
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: { name: ${name}-scaler }
+spec: { scaleTargetRef: { kind: StatefulSet, name: ${name} } }
+`,
+  );
+  const { others } = readManifest([manifest, ...objects].join('---'), expected);
+  expect(others.map(({ metadata }) => metadata.name)).toEqual(['db', 'cache-scaler']);
+});

@@ -4,7 +4,7 @@ import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Role } from '../../core/system/roles.ts';
 import type { PortSpec } from '../../core/system/system.ts';
 import { type KubernetesObject, formatObject, parseManifest } from './objects.ts';
-import type { Container, Service, WorkloadObject } from './resources.ts';
+import type { Autoscaler, Container, Service, WorkloadObject } from './resources.ts';
 import {
   findStorage,
   hasContainers,
@@ -54,7 +54,9 @@ export function readManifest(text: string, expected: Expectations): Manifest {
   const workloads = expected.workloads.map((each) => readWorkload(objects, each, expected));
   return {
     workloads,
-    others: objects.filter((object) => workloads.every((each) => each.object !== object)),
+    others: objects.filter((object) =>
+      workloads.every((each) => each.object !== object && !isAutoscalerOf(each, object)),
+    ),
     entry: expected.entry === undefined ? undefined : readEntry(objects, expected.entry, workloads),
   };
 }
@@ -102,6 +104,13 @@ function readWorkload(
 function isInstalled({ metadata }: KubernetesObject): boolean {
   const hooks = metadata.annotations?.['helm.sh/hook'];
   return hooks === undefined || /\b(?:pre|post)-install\b/.test(hooks);
+}
+
+/** An autoscaler would add pods that are not nodes, and undo the faults that remove a pod. */
+function isAutoscalerOf({ object }: Workload, other: KubernetesObject): boolean {
+  if (other.kind !== 'HorizontalPodAutoscaler') return false;
+  const target = (other as Autoscaler).spec?.scaleTargetRef;
+  return target?.kind === object.kind && target.name === object.metadata.name;
 }
 
 function findWorkload(

@@ -27,6 +27,10 @@ interface Volume {
   readonly persistentVolumeClaim?: object;
 }
 
+export interface Autoscaler extends KubernetesObject {
+  readonly spec?: { readonly scaleTargetRef?: { readonly kind?: string; readonly name?: string } };
+}
+
 export interface Service extends KubernetesObject {
   readonly spec?: {
     readonly type?: string;
