@@ -15,7 +15,8 @@ import {
 import { alignDown, alignUp, noData, pageBytes } from '../abi.ts';
 import { refuse } from '../errors.ts';
 
-export const outOfSpace = 'more memory or space in /dev/shm than this machine has';
+export const outOfSpace =
+  'more memory or space in /dev/shm than this machine has (in Docker, raise --shm-size)';
 const maxOpenFiles = 128;
 const maxBufferedBytes = 1 << 18;
 
