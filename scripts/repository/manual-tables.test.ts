@@ -2,8 +2,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defects, listEntries, matrix, shapes } from '../../examples/matrix/cells.ts';
-import { workloads } from '../../plan/registry/workloads.ts';
-import { code, codes, formatTable } from '../docs/markdown.ts';
+import { code, formatTable } from '../docs/markdown.ts';
 import { expectGenerated } from '../docs/testing/expect-generated.ts';
 
 /**
@@ -11,12 +10,6 @@ import { expectGenerated } from '../docs/testing/expect-generated.ts';
  * `<!-- end of table -->` behind such a table; `npm run docs` writes them, to be read before they are committed.
  */
 const tables: Readonly<Record<string, () => Table>> = {
-  maelstrom: () => ({
-    columns: ['workload', 'description', 'requests'],
-    rows: Object.values(workloads)
-      .filter(({ dialect }) => dialect !== undefined)
-      .map(({ name, summary, operations }) => [code(name), summary, codes(operations)]),
-  }),
   matrix: () => ({
     columns: ['workload', ...Object.values(shapes)],
     rows: Object.keys(matrix).map((name) => [
