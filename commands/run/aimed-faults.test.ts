@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { listFaultEvents } from '../../core/history/read-history.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { campaign, run } from '../../index.ts';
 import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
@@ -19,6 +20,17 @@ it.each(['kill:n2', 'kill:one:n2', 'kill:n1,pause:one:n2'])(
 it('a fault for the leader is refused if the system has none', async () => {
   const running = run({ ...options, workload: 'rw', system: 'quorum', nemesis: 'kill:leader' });
   await expect(running).rejects.toThrow('the system "quorum" has no leader');
+});
+
+it('a fault for the leader that falls into an election is not reported as one', async () => {
+  const nemesis = { nemesis: 'kill:leader,pause:leader', nemesisInterval: '300ms', time: '4s' };
+  const result = await run({ ...options, ...nemesis, workload: 'register', seed: 1 });
+  const faults = listFaultEvents(result.run.history).filter(({ phase }) => phase === 'begin');
+  const labels = faults.map((event) => {
+    const { variant, summary } = event.value as Record<string, string>;
+    return `${variant}: ${summary?.includes('(leader)') ? 'the leader' : 'another node'}`;
+  });
+  expect(new Set(labels)).toEqual(new Set(['leader: the leader', 'one: another node']));
 });
 
 it('a fault on one node does not stand for the same fault on another', async () => {

@@ -77,12 +77,12 @@ const recordedPlan = { time: '20s', nemesis: 'partition,kill,pause,power,clock,d
  * choices), replace them with what the test prints.
  */
 const recorded: Readonly<Record<string, string>> = {
-  raft: '84c4932c01fe526f',
-  paxos: 'b574d78b65fe9189',
+  raft: '338bf9371c02e817',
+  paxos: 'f0466f8786a7bc65',
   quorum: '0fe49cf2186d84d3',
-  'primary-backup': '18f34b61e39f8cd9',
-  shards: '35d2191876e8109a',
-  chain: 'b468b95dbf6c0102',
+  'primary-backup': '829121a3f582d2ce',
+  shards: '872bb6217b3ed7c1',
+  chain: '723f8dd4f007e6dc',
 };
 
 // These follow the runs of every system above, so they also detect state that leaks between runs.

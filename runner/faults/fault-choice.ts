@@ -13,7 +13,7 @@ import { worldTraits, type NodeKind } from '../../core/cluster/world-traits.ts';
 import { type Observer, findMembers } from '../observer.ts';
 import { type StandbyContext, observeStandbyRoles } from '../standbys.ts';
 import type { NodeMap } from './fault-nodes.ts';
-import { listFaultScopes } from './fault-scopes.ts';
+import { type FaultScope, listFaultScopes } from './fault-scopes.ts';
 import { followLeader } from './follow-leader.ts';
 import { type ChosenFault, actsOnNodes, canOverlap, shareState } from './overlap.ts';
 
@@ -129,10 +129,22 @@ export function drawFault(
   const needsFiles = nemesis.requires?.changes === 'disk' && withFiles.length > 0;
   for (const scope of needsFiles ? withFiles : scopes) {
     const fault = nemesis.choose(aim.variant, { ...context, ...scope });
+    if (fault === null) continue;
+    const variant = nodes.length === 1 ? fault.variant : nameVariant(fault, scope);
     // The plan's name identifies the nemesis, even if that is derived from another one.
-    if (fault !== null) return fault.kind === aim.kind ? fault : { ...fault, kind: aim.kind };
+    return { ...fault, kind: aim.kind, variant };
   }
   return null;
+}
+
+/**
+ * Names a fault by what it hit. Many bugs need a fault during an election, so a draw of `kill:leader` that
+ * does not wait for the leader takes any node if there is none. It is then a `kill:one`.
+ */
+function nameVariant({ variant, targets }: Fault, { leader }: FaultScope): string {
+  if (variant === 'follower') return leader === undefined ? 'one' : variant;
+  const hitsLeader = leader !== undefined && targets.includes(leader);
+  return hitsLeader ? variant : variant.replace(/^(isolate-)?leader$/, '$1one');
 }
 
 /** Returns the members with which the run began, or undefined if membership is fixed. */

@@ -8,7 +8,6 @@ import {
 } from '../../core/faults/fault-spans.ts';
 import type { History } from '../../core/history/history.ts';
 import { listFaultEvents } from '../../core/history/read-history.ts';
-import { isObject } from '../../core/json.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { type Tally, sumTallies } from '../../core/cluster/real-node.ts';
 
@@ -25,8 +24,6 @@ export interface FaultWindow {
   readonly healNs?: number | undefined;
   readonly endNs: number;
   readonly variant?: string | undefined;
-  /** Set if its variant depends on the leader, which was unknown, so that it chose any node. */
-  readonly isUnaimed?: true;
   /** Set for a stop of one node that belongs to the recovery check, and not to the plan. */
   readonly isCheck?: true;
   /** For a partition that waited for a failover: the node that took over, if any did. */
@@ -71,7 +68,6 @@ function createWindow(span: FaultSpan): FaultWindow {
   const { faultId, name, targets, variant, cut, begin, active, heal, end, reports } = span;
   const both = [reports.active, reports.end];
   const tallies = both.map(({ tally }) => tally).filter((each) => each !== undefined);
-  const data = readFaultField(begin, 'data');
   return {
     faultId,
     fault: name,
@@ -82,7 +78,6 @@ function createWindow(span: FaultSpan): FaultWindow {
     healNs: heal?.phase === 'heal' ? heal.timeNs : undefined,
     ...(span.isCheck && { isCheck: true }),
     variant,
-    ...(isObject(data) && data.isUnaimed === true && { isUnaimed: true }),
     cut,
     hasData: reports.active.hasData,
     failover: reports.end.failover,

@@ -149,8 +149,7 @@ export class OpenFaults {
       if (isOver(options.signal)) return 'must wait';
     }
     this.#begun.set(planned.kind, begun + 1);
-    const recorded = isUnaimed ? { ...fault, data: { ...fault.data, isUnaimed } } : fault;
-    return (await injector.inject(recorded, id, earlyCounts)) ?? 'failed';
+    return (await injector.inject(fault, id, earlyCounts)) ?? 'failed';
   }
 
   /** Finds the leaders at which a fault can be aimed now: the reported ones, or else the node that alone accepts writes. */

@@ -1,6 +1,7 @@
 import type { FaultEffect, Plan } from '../../core/run/run.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type FaultKinds, blocksPeers } from '../../core/faults/fault-evidence.ts';
+import { isRelativeToLeader } from '../../core/faults/nemesis.ts';
 import { formatAim } from '../../core/faults/planned-fault.ts';
 import {
   type Obligation,
@@ -12,7 +13,6 @@ import type { FaultAssessment } from './fault-effects.ts';
 import type { Execution } from '../execution.ts';
 import { isOptionalKind } from '../faults/fault-plan.ts';
 import { idleLinks } from '../faults/link-use.ts';
-import { noSoleWriter } from '../faults/sole-writer.ts';
 
 export interface FaultFacts {
   readonly plan: Plan;
@@ -54,19 +54,23 @@ function listDetailedEvidence({ fault }: FaultEffect, facts: FaultFacts): Record
       const isOwn = (each: FaultWindow): boolean =>
         each.fault === fault &&
         (isVariant ? each.variant === detail : listAims(each, plan).includes(detail));
-      if (assessment.effective.some((each) => isOwn(each) && each.isUnaimed !== true))
+      if (assessment.effective.some(isOwn))
         return { kind: 'fault', name, isRequired: false, exercised: 1 };
       // The default faults are aimed at roles too, and `listUntried` reports a role that they all missed.
       if (!isVariant && !asked.some((each) => each.name === name)) return [];
-      if (assessment.effective.some(isOwn)) return createUntried(name, noSoleWriter, 'fault');
-      const wasInjected = windows.some((each) => isOwn(each) && each.activeNs !== undefined);
-      return createUntried(
-        name,
-        wasInjected ? 'injected without effect' : 'never injected',
-        'fault',
-      );
+      const injected = windows.filter((each) => each.activeNs !== undefined);
+      if (injected.some(isOwn)) return createUntried(name, 'injected without effect', 'fault');
+      const foundNoLeader =
+        isRelativeToLeader(detail) &&
+        injected.some(
+          (each) => each.fault === fault && plan.faults[each.faultId]?.variant === detail,
+        );
+      return createUntried(name, foundNoLeader ? noKnownLeader : 'never injected', 'fault');
     });
 }
+
+const noKnownLeader =
+  'no leader was known when it was due, so it hit any node; use a longer --nemesis-interval, or add `leader` to the system file';
 
 /** Lists what can follow the kind in the name of a fault that was aimed at a role or a node, such as `db` and `one:db`. */
 function listAims({ faultId, fault, variant }: FaultWindow, plan: Plan): string[] {

@@ -160,7 +160,7 @@ describe('administrative requests', () => {
     const plan = planCommand(
       'set --system balancer --nodes 3 --rate 50 --time 10s --read-ratio 0.9 --timeout 10s --nemesis ' +
         'power:one,power:all,power:after-sending,power:after-syncing,disk:slow,disk:full,flaky:loss,flaky:slow,flaky:lag,' +
-        'membership:one,membership:minority,membership:swap --nemesis-interval 200ms --set resendMs=20 --seed 7400561',
+        'membership:one,membership:minority,membership:swap --nemesis-interval 200ms --set resendMs=20 --seed 7400563',
     );
     const { results } = await simulate(plan);
     expect(results.valid, results.reason).toBe('valid');
