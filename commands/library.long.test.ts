@@ -1,3 +1,4 @@
+import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { findSeed } from '../core/testing/find-seed.ts';
 import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
@@ -30,6 +31,22 @@ describe('assertPassed', () => {
     expect(() => assertPassed({ valid: 'unknown', reason: 'too little' })).toThrow('too little');
     expect(() => assertPassed(Promise.resolve() as never)).toThrow('is an `await` missing?');
   });
+});
+
+it('a campaign starts its threads in a script that Node.js got with --eval', async () => {
+  const options = {
+    ...small,
+    seed: undefined,
+    systems: 'raft',
+    workloads: 'register',
+    seeds: '1',
+    workers: 1,
+    store,
+  };
+  const script = `import { campaign } from ${JSON.stringify(new URL('../index.ts', import.meta.url))};
+    console.log((await campaign(${JSON.stringify(options)})).done);`;
+  const flags = ['--max-old-space-size=1000', '--input-type=module', '--eval', script];
+  expect((await execa(process.execPath, flags)).stdout).toBe('1');
 });
 
 describe('run', () => {

@@ -1,5 +1,5 @@
 import type { Worker } from 'node:worker_threads';
-import { entryUrl } from '../../core/entry-point.ts';
+import { threadUrl } from '../../core/entry-point.ts';
 import type { ModelOrigin } from '../models/model.ts';
 import type { DeciderPool, Job } from './decider-pool.ts';
 import type { Decision } from './decider.ts';
@@ -25,7 +25,8 @@ export function createDeciderThreads(origin: ModelOrigin, threads: number): Deci
   const { Worker: Thread } = process.getBuiltinModule('node:worker_threads');
   const workers = Array.from(
     { length: threads },
-    () => new Thread(entryUrl('checkers/linearizability/search-thread.ts'), { workerData: origin }),
+    () =>
+      new Thread(threadUrl('checkers/linearizability/search-thread.ts'), { workerData: origin }),
   );
   const close = async (): Promise<void> => {
     await Promise.all(workers.map((worker) => worker.terminate()));

@@ -2,7 +2,7 @@
 // handler of a signal can run again. A second thread notices that, and interrupts this one with the inspector.
 import { executionAsyncId } from 'node:async_hooks';
 import { Worker } from 'node:worker_threads';
-import { entryUrl } from '../../core/entry-point.ts';
+import { threadUrl } from '../../core/entry-point.ts';
 import { getOwner } from '../../systems/custom/stray-errors.ts';
 
 export interface LoopGuardData {
@@ -47,7 +47,7 @@ export function guardAgainstLoops(onLoop: (canContinue: boolean) => void): Dispo
   Object.assign(globalThis, { [Symbol.for(key)]: inspect });
   const expression = `globalThis[Symbol.for('${key}')]()`;
   const workerData: LoopGuardData = { beats, beatIntervalMs, expression };
-  const worker = new Worker(entryUrl('cli/shared/loop-guard-thread.ts'), { workerData });
+  const worker = new Worker(threadUrl('cli/shared/loop-guard-thread.ts'), { workerData });
   // Node.js can be built without the inspector.
   worker.on('error', () => undefined).unref();
   return {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { PoolSize } from '../shared/executor/paying-threads.ts';
-import { entryUrl } from '../../core/entry-point.ts';
+import { threadUrl } from '../../core/entry-point.ts';
 import type { Plan, Results, RunCut } from '../../core/run/run.ts';
 import type { ShortenedRun } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { Annotation, CampaignTasks, Confirmation, SaveOptions, SaveResult } from './thread.ts';
@@ -91,7 +91,7 @@ export function createUnsaved(problem: string): SaveResult {
  */
 export function createSimulatorPool(size: PoolSize, interrupted?: AbortSignal): RunPool {
   const executor = createThreadExecutor<CampaignTasks>(
-    (options) => new Worker(entryUrl('commands/campaign/thread.ts'), options),
+    (options) => new Worker(threadUrl('commands/campaign/thread.ts'), options),
     { size, interrupted },
   );
   const saving = { budgetFactor: saveFactor };

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { entryUrl } from '../../core/entry-point.ts';
+import { threadUrl } from '../../core/entry-point.ts';
 import type { SearchResult, SearchLimits, BugSearch } from './search.ts';
 import type { SearchTask } from './thread.ts';
 
@@ -23,7 +23,7 @@ export async function runSearches(
   const results = new Map<BugSearch, SearchResult>();
   const left = searches.values();
   const runWorker = async (): Promise<void> => {
-    const worker = new Worker(entryUrl('scripts/bugs/thread.ts'));
+    const worker = new Worker(threadUrl('scripts/bugs/thread.ts'));
     try {
       for (const search of left) {
         worker.postMessage({ search, limits, earlier: earlier(search) } satisfies SearchTask);

@@ -15,7 +15,7 @@ import {
 const publicEntryPoints = ['cli/main.ts', 'index.ts'];
 
 const locatorModule = 'core/entry-point.ts';
-const locators = ['entryUrl', 'entryPath'];
+const locators = ['entryUrl', 'entryPath', 'threadUrl'];
 
 /** The exports of Node.js that run the module named by their first argument. */
 const launchers = ['Worker', 'fork'];

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { entryUrl } from '../../core/entry-point.ts';
+import { threadUrl } from '../../core/entry-point.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Mutant } from './draw.ts';
 
@@ -39,7 +39,7 @@ const pollMs = 200;
  * busy machine does not change the result.
  */
 export async function runTrial(trial: Trial, maxRunSeconds: number): Promise<TrialResult> {
-  const worker = new Worker(entryUrl('scripts/mutants/thread.ts'), {
+  const worker = new Worker(threadUrl('scripts/mutants/thread.ts'), {
     workerData: trial,
     resourceLimits: { maxOldGenerationSizeMb: heapMb },
   });

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { entryUrl } from '../../../core/entry-point.ts';
+import { threadUrl } from '../../../core/entry-point.ts';
 import type {
   LoadJob,
   NodeAddresses,
@@ -127,7 +127,7 @@ interface LoadThread {
 }
 
 function startLoadThread(): LoadThread {
-  const worker = new Worker(entryUrl('commands/bench/load/thread/main.ts'));
+  const worker = new Worker(threadUrl('commands/bench/load/thread/main.ts'));
   const tally = { ok: 0, errors: 0 };
   let broken: Error | null = null;
   let awaiting: {

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { entryUrl } from '../../../core/entry-point.ts';
+import { threadUrl } from '../../../core/entry-point.ts';
 import type { Plan, RunCut } from '../../../core/run/run.ts';
 import type { ShortenedRun } from '../../../diagnosis/experiment/shortened-runs.ts';
 import { type AttemptPool, type AttemptResult, createAbortedResult } from './pool.ts';
@@ -29,7 +29,7 @@ export function createSimulatingPool(options: SimulatingOptions): SimulatingPool
   const { signal, workers = availableParallelism(), expectedRuns, budgetMs } = options;
   const disposal = new AbortController();
   const executor = createThreadExecutor<AttemptTasks>(
-    (limits) => new Worker(entryUrl('commands/shared/attempts/thread.ts'), limits),
+    (limits) => new Worker(threadUrl('commands/shared/attempts/thread.ts'), limits),
     {
       size: options.workers ?? { max: workers, expectedTasks: expectedRuns },
       budgetMs,

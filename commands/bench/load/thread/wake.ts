@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { entryUrl } from '../../../../core/entry-point.ts';
+import { threadUrl } from '../../../../core/entry-point.ts';
 
 /** A one-shot timer with sub-millisecond resolution. */
 export interface Wake {
@@ -42,7 +42,7 @@ export async function startMetronome(epochNs: bigint, nowNs: () => number): Prom
   };
   set(never);
   const workerData: MetronomeData = { setting, alarm, epochNs };
-  const worker = new Worker(entryUrl('commands/bench/load/thread/metronome.ts'), { workerData });
+  const worker = new Worker(threadUrl('commands/bench/load/thread/metronome.ts'), { workerData });
   let act = (): void => undefined;
   let lastNs = -Infinity;
   worker.on('message', (firedSetting: number) => {
