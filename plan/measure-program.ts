@@ -78,10 +78,12 @@ export async function measureProgram(
   parts: Parts,
   options: MeasureOptions,
 ): Promise<MeasuredProgram> {
-  if (getNodeKind(draft) !== 'program' || !getProcedure(parts.workload).needs.client) return {};
+  if (getNodeKind(draft) !== 'program') return {};
   const { system } = parts;
   const { isWideSwarm = false, needsCode = false, onNote } = options;
   const isGo = system.launch.go !== undefined;
+  if (!getProcedure(parts.workload).needs.client)
+    return needsCode && isGo ? await measureCode(draft, parts, options) : {};
   const wanted = {
     elections: system.driver.reportsLeader === true && draft.nodes > 1,
     starts: isWideSwarm && !isGo,
@@ -108,6 +110,20 @@ export async function measureProgram(
       `${system.name} wrote no data files, so seeds have disk faults only if --nemesis names them`,
     );
   return wanted.elections ? adoptTimeScale(found, system, onNote) : found;
+}
+
+/** A workload without a client has no use for the figures. If the start fails, its runs report that. */
+async function measureCode(
+  draft: Plan,
+  parts: Parts,
+  options: MeasureOptions,
+): Promise<MeasuredProgram> {
+  const plan = createMeasuringPlan(draft);
+  const wanted = { elections: false, starts: false, sizes: false };
+  const { code } =
+    (await recallMeasurement(plan)) ??
+    (await measure(plan, parts, wanted, { ...options, isWideSwarm: false }));
+  return { code };
 }
 
 function adoptTimeScale(

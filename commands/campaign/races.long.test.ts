@@ -74,6 +74,17 @@ describe.skipIf(!isLinux() || isArm64 || !isInstalled('go'))('a campaign of a Go
     expect(both.titles).toContain('data race in main.serve `size += len(value)`');
   });
 
+  it('has the detector and the code coverage also in the workload api', async () => {
+    const shop = join(import.meta.dirname, '../../examples/go-shop/dtest.system.ts');
+    const { stdout } = await dtest('none', ['campaign', shop, '--seeds', '3..5', '--json']);
+    const { bugs, codeCoverage } = JSON.parse(stdout) as CampaignSummary;
+    expect(bugs.map(({ title }) => title).sort()).toEqual([
+      'api: both succeeded in a race at /shows/{}/sales',
+      'data race in main.count `requests++`',
+    ]);
+    expect(codeCoverage).toMatchObject([{ system: 'shop' }]);
+  });
+
   it('tests a fixed race only with the detector', async () => {
     const file = 'dtest-bugs/race.json';
     const identity = { failure: 'data race in main.serve `requests++`' };
