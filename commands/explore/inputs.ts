@@ -6,7 +6,7 @@ import type { GivenSetting } from '../../plan/settings.ts';
 import { getCurrentProject } from '../shared/saved-data/project.ts';
 import type { Completed, Option } from '../../core/options/option.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
-import type { Exploration, ExplorationInputs } from '../../core/run/exploration.ts';
+import type { CaseSelection, Exploration, ExplorationInputs } from '../../core/run/exploration.ts';
 import { exploreOptions } from './options.ts';
 import type { PinFormat } from '../../reports/exploration/document.ts';
 
@@ -17,12 +17,25 @@ export function recordInputs(
   { expectedExits, logViolations }: Promises,
   file?: string,
 ): ExplorationInputs {
+  const selection = pickSelection(options);
   return {
     ...(file !== undefined && { file: relative(getCurrentProject(), file) }),
     settings: Object.fromEntries(settings),
     ...(expectedExits && { expectedExits }),
     ...(logViolations && { logViolations }),
     durations: pickDurations(options),
+    ...(Object.keys(selection).length > 0 && { selection }),
+  };
+}
+
+function pickSelection(options: Completed<typeof exploreOptions>): CaseSelection {
+  const { pairs, preemptions, time } = options;
+  const faults = [options.faults].flat().join(',');
+  return {
+    ...(faults !== exploreOptions.faults.default && { faults }),
+    ...(pairs && { pairs }),
+    ...(preemptions !== exploreOptions.preemptions.default && { preemptions }),
+    ...(time !== undefined && { time }),
   };
 }
 
@@ -43,17 +56,18 @@ export function pickDurations(
 /** Formats pins as commands for the working directory, or as options if a program called `explore`. */
 export function createPinFormat({ inputs }: Exploration, program = 'dtest'): PinFormat {
   if (inputs !== undefined && inputs.file === undefined) return (pin) => `{ pin: '${pin}' }`;
-  const command = formatCommand(inputs, program);
+  const command = formatCommand(inputs && { ...inputs, selection: {} }, program);
   return (pin, scenario) =>
     `${command} --scenario ${shellQuote(scenario)} --pin ${shellQuote(pin)}`;
 }
 
-/** Formats the command of an exploration, without the flags that select its cases. */
+/** Formats the command that runs an exploration again. */
 export function formatCommand(inputs: ExplorationInputs | undefined, program = 'dtest'): string {
   const path =
     inputs?.file === undefined ? 'FILE' : relative('.', resolve(getCurrentProject(), inputs.file));
   const file = path.startsWith('-') ? `./${path}` : path;
   const set = Object.entries(inputs?.settings ?? {}).map((setting) => setting.join('='));
-  const flags = formatArguments(exploreOptions, { ...pickDurations(inputs?.durations), set });
+  const values = { ...inputs?.selection, ...pickDurations(inputs?.durations), set };
+  const flags = formatArguments(exploreOptions, values);
   return `${program} explore ${[file, ...flags].map(shellQuote).join(' ')}`;
 }

@@ -35,6 +35,16 @@ export interface ExplorationInputs {
   readonly logViolations?: readonly string[];
   /** Options such as `timeout` and `delay`, if they differ from their defaults. */
   readonly durations: Readonly<Record<string, string>>;
+  /** The options that select cases, if they differ from their defaults. Absent if none does, and if not recorded. */
+  readonly selection?: CaseSelection;
+}
+
+export interface CaseSelection {
+  /** Comma-separated. */
+  readonly faults?: string;
+  readonly pairs?: boolean;
+  readonly preemptions?: number;
+  readonly time?: string;
 }
 
 export interface ScenarioResult {

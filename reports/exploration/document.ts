@@ -72,7 +72,10 @@ export function createExplorationDocument(
   const repeat: NextStep = pin
     ? { command: pin, purpose: 'repeats only this case' }
     : { command: again, purpose: 'once you have fixed that' };
-  const afterPass = { command: `${again} --pairs`, purpose: 'also tries two faults in a row' };
+  const afterPass =
+    exploration.inputs?.selection?.pairs === true
+      ? undefined
+      : { command: `${again} --pairs`, purpose: 'also tries two faults in a row' };
   const whole = scenarios.flatMap((scenario, at) => [
     ...(at === 0 ? [] : [gap]),
     ...listScenarioElements(scenario, formatPin, scenarios.length > 1),
