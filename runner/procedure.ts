@@ -1,6 +1,7 @@
 // What a run does with a cluster that is ready. Nearly every workload only supplies a generator and a checker to
 // the standard phases. One whose requests depend on its faults, or whose verdict needs further runs, has a
 // procedure of its own.
+import type { Clock } from '../core/time/clock.ts';
 import type { WorldName } from '../core/cluster/cluster.ts';
 import type { RawExchange } from '../core/history/event.ts';
 import type { Plan, PlannedFault } from '../core/run/run.ts';
@@ -42,6 +43,8 @@ export interface JudgeContext {
   readonly checker: Checker;
   /** Executes a plan on a new cluster, and saves nothing. It ends early if `signal` aborts. */
   readonly repeat: (plan: Plan) => Promise<Execution>;
+  /** It has real time, also if the plan is simulated. */
+  readonly clock: Clock;
   /** Called with something that looks wrong, before the runs that confirm it, which may take minutes. */
   readonly onSuspicion: (summary: string) => void;
   readonly signal: AbortSignal | undefined;

@@ -35,6 +35,14 @@ interface Case {
   readonly seedOffset: number;
 }
 
+/** Ways to repeat a step, the simplest first. */
+interface Cases {
+  /** It has only the writes to the objects that are read. */
+  readonly focused?: Case | undefined;
+  /** The first has every accepted write at its time. */
+  readonly others: readonly [Case, ...Case[]];
+}
+
 export async function examineReads(
   transcript: Transcript,
   controls: Controls,
@@ -51,7 +59,7 @@ export async function examineReads(
     let open: readonly ObservedDifference[] = seen.filter(isOpen);
     for (let isFirst = true; open.length > 0 && findings.length < maxFindings; isFirst = false) {
       const cases = listCases(transcript, withReads(last, open), findings);
-      if (isFirst) open = await removeExplained(open, cases[0] as Case, controls);
+      if (isFirst) open = await removeExplained(open, cases.others[0], controls);
       if (searches >= maxSearches) break;
       const recurred =
         (await findRecurrence(open, cases, controls)) ??
@@ -104,15 +112,8 @@ async function findOtherField(
   return findRecurrence(others, listCases(transcript, last, []), controls);
 }
 
-/**
- * Lists ways to repeat a step, the simplest first. After a finding, its last write is left out, so that only
- * another cause recurs.
- */
-function listCases(
-  transcript: Transcript,
-  last: CompareStep,
-  findings: readonly Finding[],
-): Case[] {
+/** After a finding, its last write is left out, so that only another cause recurs. */
+function listCases(transcript: Transcript, last: CompareStep, findings: readonly Finding[]): Cases {
   const isKnown = (step: Step): boolean =>
     step.kind === 'write' && findings.some(({ operation }) => operation === step.operation);
   // A write without an answer may take effect at any time.
@@ -126,16 +127,16 @@ function listCases(
     step.kind === 'compare' ? toPause(step, transcript) : step,
   );
   const toCase = (prefix: readonly Step[], seedOffset = 0): Case => ({ prefix, last, seedOffset });
-  if (findings.length > 0) return [toCase(calm)];
+  if (findings.length > 0) return { others: [toCase(calm)] };
   // What a power loss destroys depends on the seed, and so does what a replica receives at once.
   const isTimed =
     last.fault?.kind === 'power' ||
     transcript.differences.some(({ across }) => across === 'replica');
   const again = isTimed ? [toCase(calm, 1), toCase(calm, 2)] : [];
-  // Other writes may hide it at other moments, as a compaction does that sends a replica the whole state.
+  // Other writes take time, and may hide it, as a compaction does that sends a replica the whole state.
   const related = keepRelated(calm, last.reads);
-  const focused = isTimed && listWrites(related).length > 0 ? [toCase(related)] : [];
-  return [toCase(calm), ...focused, ...again, toCase(essential), toCase(whole)];
+  const focused = listWrites(related).length > 0 ? toCase(related) : undefined;
+  return { focused, others: [toCase(calm), ...again, toCase(essential), toCase(whole)] };
 }
 
 function withReads(last: CompareStep, differences: readonly ObservedDifference[]): CompareStep {
@@ -151,10 +152,11 @@ function isSame(one: ObservedDifference, other: ObservedDifference): boolean {
 
 async function findRecurrence(
   open: readonly ObservedDifference[],
-  cases: readonly Case[],
+  { focused, others }: Cases,
   controls: Controls,
 ): Promise<readonly [Case, ObservedDifference] | undefined> {
-  for (const each of open.length === 0 ? [] : cases) {
+  if (open.length === 0) return undefined;
+  for (const each of focused === undefined ? others : [focused, ...others]) {
     const { differences = [] } =
       (await controls.run([...each.prefix, withReads(each.last, open)], {
         ...each,
@@ -279,6 +281,7 @@ async function shrinkCase(
     needed: last.reads,
     isEnough: (steps) => shows([...steps, quiet, last]),
     maxTests: controls.isSimulated ? 100 : 12,
+    isOverdue: controls.startShrinking(),
   });
   return { prefix: [...prefix, quiet], last, seedOffset };
 }

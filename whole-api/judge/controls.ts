@@ -16,6 +16,9 @@ export interface ControlOptions extends Pick<ApiScript, 'settleMs'> {
   readonly seedOffset?: number;
 }
 
+/** A service with a database may need half a minute for each control. */
+const maxRealShrinkMs = 45_000;
+
 export class Controls {
   readonly isSimulated: boolean;
   /** What the run and the user have excluded from every comparison. */
@@ -25,11 +28,11 @@ export class Controls {
   readonly #context: JudgeContext;
   readonly #learned: Pick<ApiScript, 'survey' | 'probes'>;
 
-  constructor(context: JudgeContext, { survey, probes }: Transcript) {
+  constructor(context: JudgeContext, { survey, probes, renewed }: Transcript) {
     this.isSimulated = worldTraits[context.plan.world].isDeterministic;
     this.masks = {
       processes: [survey.restart, survey.replica],
-      ignored: context.system.driver.api?.ignored ?? [],
+      ignored: [...(context.system.driver.api?.ignored ?? []), ...renewed],
     };
     this.#context = context;
     this.#learned = { survey, probes };
@@ -46,6 +49,13 @@ export class Controls {
   /** Reports what the next controls are to confirm, in case they cannot finish. */
   suspect(summary: string): void {
     this.#context.onSuspicion(summary);
+  }
+
+  /** Returns whether the time to shrink is over. A simulated verdict must not depend on the speed of the machine. */
+  startShrinking(): () => boolean {
+    const { clock } = this.#context;
+    const endNs = this.isSimulated ? Infinity : clock.nowNs() + maxRealShrinkMs * 1e6;
+    return () => clock.nowNs() > endNs;
   }
 
   toScript(steps: readonly Step[]): ApiScript {

@@ -91,6 +91,12 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     );
   });
 
+  it('passes a token that a restart renews, if each minute does so too', async () => {
+    const { run: saved } = await simulate(defineTickets(['token']), 'kill:all');
+    expect(saved.results.valid).toBe('valid');
+    expect(saved.results.verdict.summary).toContain('{ticketId} token changes by itself');
+  });
+
   it('reports a difference to its campaign before it has confirmed it', async () => {
     const systems = join(store, 'flag.system.mts');
     const source = JSON.stringify(join(directory, 'tickets.system.ts'));

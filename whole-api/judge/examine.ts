@@ -152,10 +152,15 @@ async function examineFaults(
   };
 }
 
-function mentionTransient(verdict: Verdict, { transient: [seen] }: Transcript): Verdict {
-  if (seen === undefined || verdict.valid !== 'valid') return verdict;
-  const note = `${describeDifference(seen.read.operation, seen.field)}, but returned by itself`;
-  return { ...verdict, summary: `${verdict.summary}; ${note}` };
+function mentionTransient(verdict: Verdict, transcript: Transcript): Verdict {
+  if (verdict.valid !== 'valid') return verdict;
+  const [seen] = transcript.transient;
+  const [renewed] = transcript.renewed;
+  const notes = [
+    seen && `${describeDifference(seen.read.operation, seen.field)}, but returned by itself`,
+    renewed !== undefined && `${renewed.trim()} changes by itself`,
+  ];
+  return { ...verdict, summary: [verdict.summary, ...notes].filter(Boolean).join('; ') };
 }
 
 /** A run has no transcript if its nodes did not start, or if it was abandoned within a step. */

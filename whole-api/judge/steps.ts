@@ -52,12 +52,14 @@ export interface StepSearch {
   /** Resolves with whether these steps still lead to the difference. */
   readonly isEnough: (steps: readonly Step[]) => Promise<boolean>;
   readonly maxTests: number;
+  /** Whether it is too late for another test. Default: never. */
+  readonly isOverdue?: () => boolean;
 }
 
-/** Removes whole operations first, because a difference seldom needs more than a few. */
+/** Removes other objects first, and then whole operations, because a difference seldom needs more than a few. */
 export async function shrinkSteps(
   all: readonly Step[],
-  { needed, isEnough, maxTests }: StepSearch,
+  { needed, isEnough, maxTests, isOverdue = () => false }: StepSearch,
 ): Promise<readonly Step[]> {
   let best = all;
   const rejected = new Set<string>();
@@ -67,13 +69,16 @@ export async function shrinkSteps(
     const key = steps.map(({ id }) => id).join();
     if (steps.length === best.length) return true;
     if (rejected.has(key)) return false;
-    if (tests++ < maxTests && (await isEnough(steps))) {
+    if (tests++ < maxTests && !isOverdue() && (await isEnough(steps))) {
       best = steps;
       return true;
     }
     rejected.add(key);
     return false;
   };
+  const related = new Set(keepRelated(all, needed));
+  if (listWrites([...related]).length > 0)
+    await attempt((step) => related.has(step) || !('args' in step));
   const getKind = (step: Step): string => (step.kind === 'write' ? step.operation : step.kind);
   await ddmin([...new Set(best.map(getKind))], (kinds) =>
     attempt((step) => kinds.includes(getKind(step))),

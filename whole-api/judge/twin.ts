@@ -22,6 +22,9 @@ import { keepEssential, listStepsBefore, shrinkSteps, toPause } from './steps.ts
 /** By how much each twin stretches its pauses. All must agree, so more of them rule out more chance. */
 const pauseFactors = [1, 1.5, 0.5, 1, 2];
 const agedTwin = 1;
+/** On real nodes, the first twins do not wait out a slow restart. Most runs need no further one. */
+const hastyTwins = 2;
+const maxHastyPauseMs = 2000;
 /** The twins that a difference must survive before it is shrunk. */
 const screeningTwins = 3;
 /** The runs with faults that must agree in the end. */
@@ -64,9 +67,14 @@ export async function examineTwin(
   /** Adds twins for as long as a divergence survives them. */
   const screen = async (count: number): Promise<Divergence | 'same' | 'incomparable'> => {
     for (;;) {
-      const found = twins.length === 0 ? undefined : findDivergence([transcript], twins, masks);
-      if (typeof found === 'string' || (found !== undefined && twins.length >= count)) return found;
-      const twin = await runTwin(transcript, twins.length, controls);
+      const open = twins.length === 0 ? undefined : listDivergences([transcript], twins, masks);
+      if (open === 'incomparable') return open;
+      const [found] = open ?? [];
+      if (open !== undefined && (found === undefined || twins.length >= count))
+        return found ?? 'same';
+      const repeated =
+        open === undefined || controls.isSimulated ? transcript : focusOn(open, transcript);
+      const twin = await runTwin(repeated, twins.length, controls);
       if (twin === undefined) return found ?? 'incomparable';
       twins.push(twin);
     }
@@ -92,7 +100,21 @@ export async function examineTwin(
   }
 }
 
-function isSame(found: Divergence | string, { request, field }: Divergence): found is Divergence {
+/** Leaves out the reads that have agreed with every twin, and the steps after the last divergence. */
+function focusOn(open: readonly Divergence[], transcript: Transcript): Transcript {
+  const operations = new Set(open.map(({ request }) => request.operation));
+  const last = transcript.steps.findLastIndex((step) => open.some((each) => each.step === step));
+  const steps = transcript.steps.slice(0, last + 1).map((step) => {
+    if (step.kind !== 'compare') return step;
+    return { ...step, reads: step.reads.filter(({ operation }) => operations.has(operation)) };
+  });
+  return { ...transcript, steps };
+}
+
+function isSame(
+  found: Divergence | string | undefined,
+  { request, field }: Divergence,
+): found is Divergence {
   return typeof found === 'object' && found.request.id === request.id && found.field === field;
 }
 
@@ -118,18 +140,23 @@ function runTwin(
   const steps = faulty.steps.flatMap((step): Step | Step[] => {
     if (step.kind === 'survey') return [];
     if (step.kind !== 'compare') return step;
-    return [{ ...step, fault: undefined, pausesMs: [] }, toPause(step, faulty, pauseFactors[turn])];
+    const pause = toPause(step, faulty, pauseFactors[turn]);
+    const maxMs = turn < hastyTwins && !controls.isSimulated ? maxHastyPauseMs : Infinity;
+    return [
+      { ...step, fault: undefined, pausesMs: [] },
+      { ...pause, durationMs: Math.min(pause.durationMs, maxMs) },
+    ];
   });
   return controls.run([...age, ...steps], { seedOffset: 1 + turn });
 }
 
-/** Finds the first answer after a fault in which the faulty runs agree, the twins agree, and the two differ. */
-function findDivergence(
+/** Lists the answers after a fault in which the faulty runs agree, the twins agree, and the two differ. */
+function listDivergences(
   faulty: readonly [Transcript, ...Transcript[]],
   twins: readonly Transcript[],
   known: Masks,
   others: readonly Transcript[] = [],
-): Divergence | 'same' | 'incomparable' {
+): Divergence[] | 'incomparable' {
   const [{ steps, faults }] = faulty;
   const firstFault = steps.findIndex(({ kind, id }) => kind === 'compare' && faults.has(id));
   const entries = steps.flatMap((step, at) =>
@@ -152,6 +179,7 @@ function findDivergence(
     ...known,
     noises: [learnNoise([...groups.slice(0, comparable.length).flat(), ...earlier])],
   };
+  const divergences: Divergence[] = [];
   let hasCompared = false;
   for (const { step, request } of comparable.filter(({ isLater }) => isLater)) {
     const [expected] = listAnswers(twins, request);
@@ -162,9 +190,10 @@ function findDivergence(
     const found = listDifferences(request.operation, [expected, actual], masks).find(
       ({ before, after }) => [before, after].some((value) => parseTime(value).length === 0),
     );
-    if (found !== undefined) return { ...found, request, step, answers: [expected, actual] };
+    if (found !== undefined)
+      divergences.push({ ...found, request, step, answers: [expected, actual] });
   }
-  return hasCompared ? 'same' : 'incomparable';
+  return hasCompared ? divergences : 'incomparable';
 }
 
 function listAnswers(runs: readonly Transcript[], { id }: ScriptedRequest): ApiAnswer[] {
@@ -206,7 +235,7 @@ async function confirm(
     if (first === undefined) return undefined;
     const faulty: [Transcript, ...Transcript[]] = [first];
     const own: Transcript[] = [];
-    let found: Divergence | string = 'same';
+    let found: Divergence | undefined;
     for (let turn = 0; turn < twinCount; turn++) {
       const twin = await runTwin(first, turn, controls);
       const again =
@@ -214,10 +243,11 @@ async function confirm(
       if (twin === undefined || again === undefined) return undefined;
       own.push(twin);
       faulty.push(again);
-      found = findDivergence(faulty, own, masks, twins);
+      const open = listDivergences(faulty, own, masks, twins);
+      found = open === 'incomparable' ? undefined : open[0];
       if (!isSame(found, wanted)) return undefined;
     }
-    return typeof found === 'string' ? undefined : { first, found };
+    return found && { first, found };
   };
   const whole = listStepsBefore(transcript, step.id);
   const essential = keepEssential(whole, transcript);
@@ -228,6 +258,7 @@ async function confirm(
     needed: [request],
     isEnough: async (steps) => (await compare(steps, 1, 1)) !== undefined,
     maxTests: controls.isSimulated ? 60 : 6,
+    isOverdue: controls.startShrinking(),
   });
   // Without a write before it, a fault can have changed only the process.
   const lastFault = prefix.findLastIndex(({ kind }) => kind === 'compare');

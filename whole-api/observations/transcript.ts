@@ -56,6 +56,8 @@ export interface Transcript {
   readonly differences: readonly ObservedDifference[];
   /** The differences that outlasted the time to settle, but then went away by themselves. */
   readonly transient: readonly ObservedDifference[];
+  /** The fields that differed across a fault, and then changed again by themselves, in the form of `ignore`. */
+  readonly renewed: readonly string[];
   readonly survey: Survey;
   readonly probes: readonly ScriptedRequest[];
   /** The reads whose whole answer has changed between two requests. */

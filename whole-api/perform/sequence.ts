@@ -27,10 +27,9 @@ import {
   isServerFailure,
   repeatAfterMs,
 } from './reader.ts';
+import { getCatchUpMs, hasChangedAgain } from './catch-up.ts';
 import { LockoutWatch } from './lockout.ts';
 
-/** A background job may need much longer to restore a value. Without `--settle`, it gets this long. */
-const catchUpMs = { virtual: 180_000, real: 30_000 };
 /** A lifetime that a restart has renewed counts down through its old value. One that has returned stays for this long. */
 const stayMs = 65_000;
 const maxProbes = 4;
@@ -52,6 +51,7 @@ export class Sequence implements Disposable {
   readonly #faults = new Map<number, string>();
   readonly #differences: ObservedDifference[] = [];
   readonly #transient: ObservedDifference[] = [];
+  readonly #renewed: string[] = [];
   #survey: Survey;
   #probes: readonly ScriptedRequest[];
   #nextFaultId = 0;
@@ -90,6 +90,7 @@ export class Sequence implements Disposable {
       faults: this.#faults,
       differences: this.#differences,
       transient: this.#transient,
+      renewed: this.#renewed,
       survey: this.#survey,
       probes: this.#probes,
       unstable: this.#reader.unstable,
@@ -229,7 +230,8 @@ export class Sequence implements Disposable {
   }
 
   async #compare({ id, reads, fault, pausesMs }: CompareStep): Promise<void> {
-    const { readings, masks } = await this.#reader.readRepeatedly(reads);
+    const { readings, masks: ofStep } = await this.#reader.readRepeatedly(reads);
+    const masks = { ...ofStep, ignored: [...(ofStep.ignored ?? []), ...this.#renewed] };
     const { restart, replica } = this.#survey;
     const first = this.getWriter();
     const startNs = this.#run.recorder.nowNs();
@@ -299,19 +301,28 @@ export class Sequence implements Disposable {
       this.#reader.converge([...readings.values()], {
         ...options,
         settleMs,
-        waitsFor: (each) => open.some((other) => overlaps(each, other)),
+        waitsFor: (each) =>
+          open.some((other) => overlaps(each, other) && !hasChangedAgain(other, each)),
       });
-    const later = await converge(catchUpMs[hasVirtualTime ? 'virtual' : 'real'] - defaultSettleMs);
+    const waitsMs = open.map((each) => getCatchUpMs(each, this.getTranscript(), hasVirtualTime));
+    const later = await converge(Math.max(defaultSettleMs, ...waitsMs) - defaultSettleMs);
     if (hasVirtualTime && open.some((each) => !later.some((other) => overlaps(each, other)))) {
       await this.#reader.pause(stayMs);
       later.push(...(await converge(0)));
     }
-    const { gone = [], lasting = [] } = Object.groupBy(seen, (each) =>
-      open.includes(each) && !this.#reader.isOver() && !later.some((other) => overlaps(each, other))
-        ? 'gone'
-        : 'lasting',
-    );
+    const {
+      gone = [],
+      renewed = [],
+      lasting = [],
+    } = Object.groupBy(seen, (each) => {
+      if (!open.includes(each) || this.#reader.isOver()) return 'lasting';
+      const same = later.filter((other) => overlaps(each, other));
+      if (same.length === 0) return 'gone';
+      const isRenewed = each.across === 'fault' && same.every((one) => hasChangedAgain(each, one));
+      return isRenewed ? 'renewed' : 'lasting';
+    });
     this.#transient.push(...gone);
+    this.#renewed.push(...renewed.map(({ read, field }) => `${read.operation} ${field}`));
     this.#differences.push(...lasting);
     return lasting;
   }

@@ -76,6 +76,8 @@ def handle(method, parts, body):
     if ticket and method == "DELETE":
         del tickets[parts[1]]
         save()
+    if ticket and bug == "token":
+        return {**ticket, "token": f"t{started}-{(time.time() - started) // 60}"}
     if ticket and bug == "renews":
         return {"minutesLeft": int((ticket["at"] + 3630 - time.time()) / 60)}
     return ticket

@@ -9,6 +9,7 @@ import { type Parts, getNemeses } from '../../../plan/registry/parts.ts';
 import { addCauses } from './add-causes.ts';
 import { type JudgeContext, getProcedure } from '../../../runner/procedure.ts';
 import { executeUnsaved } from './execute-unsaved.ts';
+import { realClock } from '../../../worlds/shared/real-clock.ts';
 
 /** Follows a procedure whose verdict needs further runs. */
 export interface JudgeListener {
@@ -56,6 +57,7 @@ export async function evaluateExecution(
     system,
     checker,
     repeat,
+    clock: realClock,
     onSuspicion: (summary) => onSuspicion?.(summary),
     signal,
   });
