@@ -16,32 +16,32 @@ import { findMissingPiece } from './shown-output.ts';
 
 /** To add to a page that is full, leave out what fewer users need. */
 const maxWords: Readonly<Record<string, number>> = {
-  'ARCHITECTURE.md': 2000,
+  'ARCHITECTURE.md': 1700,
   'README.md': 600,
   'benchmarks.md': 2200,
-  'bugs.md': 2500,
-  'bundled-systems.md': 1400,
-  'campaigns.md': 2200,
-  'check.md': 1800,
-  'ci.md': 1100,
-  'clients.md': 3300,
-  'compose.md': 1900,
+  'bugs.md': 2200,
+  'bundled-systems.md': 1300,
+  'campaigns.md': 2000,
+  'check.md': 1500,
+  'ci.md': 1000,
+  'clients.md': 3000,
+  'compose.md': 1800,
   'detectors.md': 500,
   'evidence.md': 2300,
-  'explore.md': 3100,
-  'extending.md': 2100,
-  'faults.md': 1800,
-  'guarantees.md': 2200,
+  'explore.md': 2900,
+  'extending.md': 2000,
+  'faults.md': 1500,
+  'guarantees.md': 2000,
   'how-a-test-works.md': 1800,
-  'install.md': 1200,
-  'libraries.md': 1900,
+  'install.md': 900,
+  'libraries.md': 1700,
   'long-runs.md': 500,
-  'nodes.md': 2000,
+  'nodes.md': 1600,
   'simulator.md': 1200,
-  'test-a-service.md': 1800,
-  'topologies.md': 1900,
-  'troubleshooting.md': 1600,
-  'verdicts.md': 2000,
+  'test-a-service.md': 1600,
+  'topologies.md': 1800,
+  'troubleshooting.md': 1400,
+  'verdicts.md': 1700,
   'whole-api.md': 1700,
 };
 
@@ -54,9 +54,9 @@ describe('the size of the manual', () => {
     expect(countWords([page])).toBeLessThanOrEqual(maxWords[page.replace('docs/', '')] ?? 0);
   });
 
-  it('the written pages have at most 50,000 words, and all pages at most 91,000', () => {
-    expect(countWords(listWrittenPages())).toBeLessThanOrEqual(50_000);
-    expect(countWords(globSync('docs/**/*.md', { cwd: root }))).toBeLessThanOrEqual(91_000);
+  it('the written pages have at most 42,000 words, and all pages at most 86,000', () => {
+    expect(countWords(listWrittenPages())).toBeLessThanOrEqual(42_000);
+    expect(countWords(globSync('docs/**/*.md', { cwd: root }))).toBeLessThanOrEqual(86_000);
   });
 });
 
