@@ -23,10 +23,10 @@ const recovery = (restarted: boolean): Verdict => ({
 });
 
 /** A run of a custom system whose violation becomes visible at `atNs`. */
-function createRun(atNs: number, parts: readonly Verdict[]): Run {
+function createRun(atNs: number, parts: readonly Verdict[], checker = 'leaders'): Run {
   const summary = 'two leaders in term 3';
   const violation: Verdict = {
-    checker: 'leaders',
+    checker,
     valid: 'invalid',
     summary,
     details: { witness: { atNs } },
@@ -66,6 +66,10 @@ describe('caveats of an invalid run', () => {
     ]);
     expect(listCaveats(createRun(firstFaultNs + 1, []))).toEqual([]);
     expect(listCaveats(createRun(firstFaultNs - 1, [baseline]))).toEqual([]);
+  });
+
+  it('do not blame the client for a failure that the program has logged', () => {
+    expect(listCaveats(createRun(firstFaultNs - 1, [], 'log-patterns'))).toEqual([]);
   });
 
   it('appear in the terminal and in the report', () => {

@@ -42,7 +42,9 @@ export function listCaveats(run: Run): string[] {
     run.plan.systemFile !== undefined && findPart(run, 'baseline') === undefined;
   // The control runs of a reproduction have done the job of a baseline.
   const isReproduced = run.results.causes?.some(({ reproduction }) => reproduction !== undefined);
-  if (lacksBaseline && faults.length === 0 && isReproduced !== true) {
+  // No client makes a program report a failure of its own.
+  const isLogged = counterexample.part.checker === 'log-patterns';
+  if (lacksBaseline && faults.length === 0 && isReproduced !== true && !isLogged) {
     return [
       'The violation occurred before any fault, and this run had no baseline. A wrong client or a cluster that never formed would look the same: check both with dtest try.',
     ];

@@ -68,9 +68,9 @@ function describeDrop(drop: TimedEvent, writeNs: number, { processes }: Recordin
 /** A process handles its input within this time, unless it is stalled. */
 const maxReactionNs = 1e6;
 
-/** The message or request at which a process has crashed. */
+/** The message or request at which a process has crashed, or has logged a failure. */
 function listLastInputs({ evidence, recording }: Links): Candidate[] {
-  return evidence.flatMap(({ kind, nodes, atNs }): Candidate | [] => {
+  return evidence.flatMap(({ kind, nodes, atNs, finding }): Candidate | [] => {
     const input = recording.events.findLast(
       (each) =>
         ['receive', 'part', 'invoke'].includes(each.kind) &&
@@ -80,6 +80,7 @@ function listLastInputs({ evidence, recording }: Links): Candidate[] {
     );
     if (kind !== 'crash' || input === undefined) return [];
     const { node, timeNs, text, id } = input;
+    const event = finding?.kind === 'logged-failure' ? 'it logs the failure' : 'its crash';
     // The rest of a message that TCP has split comes later, and only its sender's event has the data.
     const { output = '' } =
       input.kind === 'part' ? (recording.events.find((each) => each.id === id) ?? input) : input;
@@ -89,7 +90,7 @@ function listLastInputs({ evidence, recording }: Links): Candidate[] {
       nodes: [node],
       position: recording.events.indexOf(input),
       label: 'last input',
-      text: `just before its crash, ${node} gets ${input.kind === 'invoke' ? 'a request' : `a message ${text}`}: ${shorten(output, 200)}`,
+      text: `just before ${event}, ${node} gets ${input.kind === 'invoke' ? 'a request' : `a message ${text}`}: ${shorten(output, 200)}`,
       weight: weights.suspect,
     };
   });
