@@ -47,8 +47,8 @@ function hasSecrets(): boolean {
 /** Masks the known secrets in a string. Call it before the text is truncated or escaped. */
 export function maskSecrets(text: string): string {
   if (!hasSecrets()) return text;
-  const { anywhere, common } = (matcher ??= createMatcher());
-  const masked = maskSpans(text, findMatches(text, anywhere));
+  const { words, literals, common } = (matcher ??= createMatcher());
+  const masked = maskSpans(text, [...findMatches(text, words), ...findLiterals(text, literals)]);
   const mayHaveCommon = common.length > 0 && masked.includes('\\');
   if (!mayHaveCommon && ![...common, ...secretSettings].some((each) => masked.includes(each)))
     return masked;
@@ -203,6 +203,17 @@ function findMatches(text: string, pattern: RegExp | null): Span[] {
   );
 }
 
+/** One pattern for the thousand spellings of a signed client's headers would take milliseconds for each text. */
+function findLiterals(text: string, literals: readonly string[]): Span[] {
+  return findDespiteEscapes(text, (spelled) =>
+    literals
+      .filter((each) => spelled.includes(each))
+      .flatMap((each) =>
+        Array.from(listOffsets(spelled, each), (at): Span => [at, at + each.length]),
+      ),
+  );
+}
+
 /** Spans that overlap get one mask. */
 function maskSpans(text: string, spans: readonly Span[]): string {
   let masked = '';
@@ -231,8 +242,10 @@ function maskPositions(
 }
 
 interface Matcher {
-  /** Matches the spellings that are masked wherever they appear. */
-  readonly anywhere: RegExp | null;
+  /** Matches the secrets that are words, and are masked wherever they stand alone. */
+  readonly words: RegExp | null;
+  /** The spellings that are masked wherever they appear. */
+  readonly literals: readonly string[];
   /** Matches the secrets in binary data, where the neighbors of a secret mean nothing. */
   readonly raw: RegExp | null;
   /** The spellings that are too long to occur by chance. */
@@ -256,15 +269,13 @@ function createMatcher(): Matcher {
         ? String.raw`(?<!\w)${RegExp.escape(each)}(?!\w)`
         : RegExp.escape(each),
     );
-  const patterns = distinct
-    // Inside a longer word, a name or a path, a word means something else.
-    .map((each) =>
-      secrets.has(each) && isWord(each)
-        ? String.raw`(?<![\w./-])${each}(?![\w/-]|\.\w)`
-        : RegExp.escape(each),
-    );
+  // Inside a longer word, a name or a path, a word means something else.
+  const { words = [], literals = [] } = Object.groupBy(distinct, (each) =>
+    secrets.has(each) && isWord(each) ? 'words' : 'literals',
+  );
   return {
-    anywhere: joinPatterns(patterns),
+    words: joinPatterns(words.map((each) => String.raw`(?<![\w./-])${each}(?![\w/-]|\.\w)`)),
+    literals,
     raw: joinPatterns(rawPatterns),
     distinct,
     common: spellings.filter(isCommon),
