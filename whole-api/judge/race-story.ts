@@ -198,7 +198,7 @@ function listStack({ stack }: Hold): string[] {
 }
 
 function formatFrame({ name, location }: StackFrame): string {
-  return `${name.replace(/^[\w./-]*\//, '')} (${location.split('/').slice(-2).join('/')})`;
+  return `${name.replace(/^[^([<]*\//, '')} (${location.split('/').slice(-2).join('/')})`;
 }
 
 /** The program's own code comes first. In a prebuilt Go program, only their paths tell it from modules and from Go's own code. */

@@ -19,5 +19,5 @@ it('seeds that each race 10 of 40 kinds share them, and favor a low rank', () =>
       kinds.toSorted((a, b) => drawPriority(a, at + 1) - drawPriority(b, at + 1)).slice(0, 10),
     ).flat();
   expect(new Set(listRaced(4).filter(({ rank }) => rank === 0)).size).toBe(20);
-  expect(new Set(listRaced(25)).size).toBe(40);
+  expect(new Set(listRaced(100)).size).toBe(40);
 });

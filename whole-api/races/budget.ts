@@ -22,7 +22,7 @@ export function countRequests({
 /** Its multiples fill the unit interval more evenly than those of any other number. */
 const goldenRatio = (Math.sqrt(5) - 1) / 2;
 /** The kinds with the best rank get about this many turns for each of those with the worst. */
-const maxFavor = 6;
+const maxFavor = 20;
 
 /**
  * Returns a number from 0 to 1, which is low for the kinds that a seed races first. Each kind has a place on a
@@ -33,5 +33,5 @@ export function drawPriority(
   seed: number,
 ): number {
   const place = (rngOf(0, kind).float() + seed * goldenRatio) % 1;
-  return (place * (1 + (maxFavor - 1) * rank)) / maxFavor;
+  return place * maxFavor ** (rank - 1);
 }

@@ -6,9 +6,10 @@ import {
   isAccepted,
 } from '../../core/api/description.ts';
 import type { RaceRequest, Reference } from '../../core/api/script.ts';
-import type { Json } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import { isReference, listReferences } from '../observations/transcript.ts';
+import { splitWords } from '../requests/known-values.ts';
 import { isInventedName } from '../requests/literals.ts';
 import { type RequestSource, type Send, isDeletion } from '../requests/requests.ts';
 import type { RaceClient, Scope } from './client.ts';
@@ -82,6 +83,9 @@ class EpisodeWriter {
   readonly #fixedNames: ReadonlySet<string>;
   /** By the name of a field and its value, the first reference to it. */
   readonly #references = new Map<string, Reference>();
+  /** By its words, the latest field such as `uploadId` with which a write has named a new object. */
+  readonly #identifiers = new Map<string, Reference>();
+  readonly #answers: string[] = [];
   readonly #freshSlots: Set<string>;
   #nextId = 1;
 
@@ -105,13 +109,15 @@ class EpisodeWriter {
       kind,
       id,
       operation,
-      args: this.#inherit(this.rename({ operation, args })),
+      args: this.#inherit(this.rename({ operation, args: this.#identify(args) })),
     } as const;
     const answer = (await this.#scope.send(request)) ?? { status: 404, body: null };
     if (isAccepted(answer)) {
       this.steps.push(request);
       for (const [slot, value] of Object.entries(getParams(request)))
         if (isFresh(value)) this.#freshSlots.add(`${operation} ${slot}`);
+      if (kind === 'write') this.#noteIdentifiers(id, answer.body);
+      this.#answers.push(JSON.stringify(answer));
     }
     this.hasMetSilence ||= answer.status === 0;
     return { id, answer };
@@ -123,6 +129,7 @@ class EpisodeWriter {
       if (typeof leaf === 'string')
         return isInventedName(leaf, part === 'params') ? { $fresh: leaf } : leaf;
       if (!isReference(leaf) || isEntityTag(leaf)) return leaf;
+      if (this.#identifiers.get(splitWords(slot ?? '').join()) === leaf) return leaf;
       const value = String(this.#scope.follow(leaf));
       // Where any name will do, another object's identifier would only lengthen the prefix.
       const isNeedless =
@@ -136,10 +143,35 @@ class EpisodeWriter {
     });
   }
 
+  #noteIdentifiers(id: number, body: Json): void {
+    for (const [field, value] of Object.entries(isObject(body) ? body : {})) {
+      const words = splitWords(field);
+      if (words.length < 2 || words.at(-1) !== 'id' || typeof value !== 'string') continue;
+      if (value !== '' && !this.#answers.some((each) => each.includes(value)))
+        this.#identifiers.set(words.join(), { $from: [id, 'body', field] });
+    }
+  }
+
+  /**
+   * Gives a placeholder the identifier of the same name. The source may have given that up, because it is refused
+   * unless the other placeholders name the same object too.
+   */
+  #identify(args: Json): Json {
+    const slots = Object.keys(getParams({ args }));
+    const known = slots.map(
+      (slot) => [slot, this.#identifiers.get(splitWords(slot).join())] as const,
+    );
+    return withParams(args, Object.fromEntries(known));
+  }
+
   /** Requests must meet at one object, so their names mostly come from the one that they refer to, or from the latest. */
   #inherit(args: Json): Json {
     const params = getParams({ args });
-    const reference = listReferences(args).find(isEntityTag) ?? listReferences(params)[0];
+    const identifiers = new Set(this.#identifiers.values());
+    const reference =
+      listReferences(args).find(isEntityTag) ??
+      listReferences(params).find((each) => identifiers.has(each)) ??
+      listReferences(params)[0];
     const source = this.steps.find(({ id }) => id === reference?.$from[0]);
     const model =
       source ??

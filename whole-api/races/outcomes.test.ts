@@ -117,9 +117,9 @@ it('an order that changes a status is no model', () => {
   expect(orders.isSteady()).toBe(false);
 });
 
-it('a bug is named after the object of its pair', () => {
-  expect(nameRule(models.increments.race, { kind: 'bothSucceeded' })).toBe(
-    'both succeeded in a race at /a/{}',
+it('two successes are named after their pair, because one path has several conditions', () => {
+  expect(nameRule(models.conditional.race, { kind: 'bothSucceeded' })).toBe(
+    'both succeeded in a race of PUT /a/{id} and PUT /a/{id} #2',
   );
 });
 

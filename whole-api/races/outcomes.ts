@@ -284,23 +284,11 @@ function hasSameStatuses(one: Observation, other: Observation): boolean {
 }
 
 /**
- * Names the bug that an outcome shows: what was damaged, what hung, or else the object of the pair. One lost update
- * shows in many pairs, so they are no part of it. Bug files have these names.
+ * Names the bug that an outcome shows. One lost update shows in many pairs, so damage is named without its pair.
+ * Any other outcome has only the pair to tell it from another bug, even at one path. Bug files have these names.
  */
 export function nameRule({ pair }: Pick<Race, 'pair'>, outcome: HarmfulOutcome): string {
   if (outcome.kind === 'damaged') return `a race ${nameOutcome(outcome)}`;
-  // Which of the two gets no answer depends on the schedule. Stacks would say more, but only some worlds have them.
-  if (outcome.kind === 'silent') {
-    const operations = pair.map(({ operation }) => operation).sort();
-    return `no answer in a race of ${operations.join(' and ')}`;
-  }
-  const [one = [], other = []] = pair.map(({ operation }) =>
-    operation
-      .replace(/^[A-Z]+ (?=\/)|\?.*| #\d+$/g, '')
-      .replaceAll(/\{[^}]*\}/g, '{}')
-      .split('/'),
-  );
-  const length = one.findIndex((segment, at) => segment !== other[at]);
-  const place = one.slice(0, length < 0 ? undefined : length).join('/') || '/';
-  return `${nameOutcome(outcome)} in a race at ${place}`;
+  const operations = pair.map(({ operation }) => operation).sort();
+  return `${nameOutcome(outcome) || 'no answer'} in a race of ${operations.join(' and ')}`;
 }
