@@ -150,21 +150,25 @@ describe('an explanation on real processes', () => {
   });
 });
 
-it('a panic in a log without times is told with the first write that the service failed', () => {
+it('a panic in a log without times is told with the requests that the service failed', () => {
   const failure = { phase: 'info', error: '500 "oops"' };
   const events = [
     ...operate('n1', apiOps.write, 'POST /boards'),
     ...operate('n1', apiOps.write, 'PATCH /cards/4', failure),
     ...operate('n1', apiOps.write, 'PATCH /cards/5', failure),
+    ...operate('n1', apiOps.write, 'POST /copies', { phase: 'info', error: '501 "not yet"' }),
+    ...operate('n1', apiOps.read, 'GET /cards', { phase: 'fail', reason: 'timeout' }),
     ...operate('n1', apiOps.write, 'POST /boards'),
   ].map((event, index) => ({ ...event, index, timeNs: index * 5e8 }) as HistoryEvent);
   const summary = 'node n1 logged a panic';
   const details = { panic: { count: 1, examples: [{ words: summary, node: 'n1' }] } };
   const verdict = { checker: 'log-patterns', valid: 'invalid', summary, details } as const;
   const plan = { concurrency: 1, world: 'local' } as Records['plan'];
-  expect(explain({ history: historyOf(events), results: { verdict }, plan })?.mainNotes).toContain(
-    'The first write that the service failed was PATCH /cards/4: 500 "oops"',
-  );
+  expect(explain({ history: historyOf(events), results: { verdict }, plan })?.mainNotes).toEqual([
+    'No fault was injected in this run.',
+    '1 request got no answer, beginning with GET /cards',
+    '2 requests got the status 500, beginning with PATCH /cards/4',
+  ]);
 });
 
 describe('a history with unusual values', () => {

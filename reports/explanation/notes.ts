@@ -23,6 +23,7 @@ import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts'
 import type { OpEvent } from '../../core/history/event.ts';
 
 const maxOtherViolations = 3;
+const maxFailedStatuses = 2;
 
 const expectedExitHint =
   'If the system exits like this by design, declare it with `expectedExits` in the system file, or with --expected-exit.';
@@ -85,19 +86,11 @@ function describeInvariant({ violation, rule }: Scene): string[] {
 
 /**
  * The workload `api` sends one request at a time, so the last one is the suspect of a crash. A line in a log may
- * have no time, and the suspect is then the first write that got a server error or no answer.
+ * have no time, and the suspects are then the requests that got no answer or a server error.
  */
-function describeSuspectWrite({ history, toNs, plan, witness }: Scene): string[] {
+function describeSuspectRequest({ history, toNs, plan, witness }: Scene): string[] {
   if (plan?.concurrency !== 1) return [];
-  if (witness.atNs === null) {
-    const { invoke, complete } =
-      readOperations(history).find(
-        (each) => each.invoke.op === apiOps.write && each.complete?.phase === 'info',
-      ) ?? {};
-    return isString(invoke?.value)
-      ? [`The first write that the service failed was ${invoke.value}: ${complete?.error}`]
-      : [];
-  }
+  if (witness.atNs === null) return describeFailedRequests(history);
   let last: OpEvent | undefined;
   for (const event of selectPeriod(history, -Infinity, toNs)) {
     if (event.phase === 'invoke') last = event;
@@ -107,12 +100,30 @@ function describeSuspectWrite({ history, toNs, plan, witness }: Scene): string[]
     : [];
 }
 
+/** Has a sentence for each way to fail. No answer comes first, and then 500, because other statuses are chosen. */
+function describeFailedRequests(history: Scene['history']): string[] {
+  const failed = [...readOperations(history)].flatMap(({ invoke: { op, value }, complete }) => {
+    if (!Object.values<string>(apiOps).includes(op) || !isString(value)) return [];
+    const answer = complete?.error ?? complete?.value;
+    const isSilent = complete?.reason === 'timeout';
+    const status = isSilent ? 0 : Number.parseInt(isString(answer) ? answer : '', 10);
+    return isSilent || status >= 500 ? { request: value, status } : [];
+  });
+  return [...Map.groupBy(failed, ({ status }) => status)]
+    .sort(([one], [other]) => one - other)
+    .slice(0, maxFailedStatuses)
+    .map(([status, same]) => {
+      const answer = status === 0 ? 'no answer' : `the status ${status}`;
+      return `${plural(same.length, 'request')} got ${answer}, beginning with ${same[0]?.request}`;
+    });
+}
+
 /** What may settle the violation, and what else is wrong. */
 function listAdvice(scene: Scene, links: Links): string[] {
   const { details } = scene.part;
   const evidence = getVerdictEvidence(scene.part);
   return [
-    ...describeSuspectWrite(scene),
+    ...describeSuspectRequest(scene),
     ...describeReportedFailure(scene),
     ...(evidence.kind === 'reports' && evidence.advice !== undefined ? [evidence.advice] : []),
     ...(mayExitByDesign(scene) ? [expectedExitHint] : []),

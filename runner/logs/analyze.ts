@@ -238,7 +238,11 @@ function sortLines(
       isCaughtDefect || reportsDefect(text) || findException()?.isRuntimeError === true;
     if (name !== undefined && isUnhandled(line)) {
       const cause = signatures.loggedFailure(name, classifyLogLine(text));
-      return report(cause, `${node} logged a ${name} ${where}: ${text}`, isDefect) ? line : '';
+      // Rust has the message of a panic in the next line.
+      const { message = '' } = findException() ?? {};
+      const whole = message.startsWith(text) ? message : undefined;
+      const summary = `${node} logged a ${name} ${where}: ${whole ?? text}`;
+      return report(cause, summary, isDefect) ? (whole ?? line) : '';
     }
     if (findExpectedExit(seen, options) === undefined)
       survived.push({ name: name ?? 'runtime error', line: text, at, where, isDefect });

@@ -36,3 +36,13 @@ it.each([
 it('`expectedExits` accepts one', async () => {
   expect(await judgeLog(typeError, ['Cannot read properties'])).toEqual([]);
 });
+
+it('a panic that a Rust program survives is quoted with its message', async () => {
+  const log = "thread 'worker' (9) panicked at src/db.rs:2:3:\nnot implemented\nserving";
+  const options = { plan: planBundled({ nemesis: 'none' }), system: {}, windows: [], crashes: [] };
+  const { verdicts } = await checkExcerpts(new Map([['n1', log]]), options as never);
+  const summaries = verdicts.flatMap((each) => [each, ...(each.findings ?? [])]);
+  expect(summaries.map(({ summary }) => summary)).toEqual(
+    Array(2).fill(expect.stringContaining('src/db.rs:2:3: not implemented')),
+  );
+});

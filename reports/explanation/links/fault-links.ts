@@ -82,6 +82,8 @@ function listRestarts(evidence: Evidence): FaultSpan[] {
 
 /** The state of a node comes from its last restart. */
 export function listLastRestarts(evidence: Evidence): FaultSpan[] {
+  // Any process of the node may have logged a line without a time.
+  if (evidence.finding?.kind === 'logged-failure' && evidence.atNs === Infinity) return [];
   const restarts = listRestarts(evidence);
   return evidence.nodes.flatMap(
     (node) => restarts.findLast(({ targets }) => targets.includes(node)) ?? [],
