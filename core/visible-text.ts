@@ -24,8 +24,12 @@ export function clip(text: string, limit: number): string {
   return `${shown}… (${text.length.toLocaleString('en-US')} characters, the first ${limit.toLocaleString('en-US')} shown)`;
 }
 
+const plainWords = /^[!-~→]+(?: [!-~→]+)*$/;
+
 /** Shortens text to one line of at most `limit` characters, for labels with no space for a note. */
 export function shorten(text: string, limit: number): string {
+  // A report shortens several labels for each operation, and nearly all are plain.
+  if (text.length <= limit && plainWords.test(text)) return text;
   const line = revealHiddenCharacters(text.slice(0, limit * 2))
     .replace(/\s+/gu, ' ')
     .trim();

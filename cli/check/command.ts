@@ -1,6 +1,6 @@
 import { Args } from '@oclif/core';
 import { existsSync } from 'node:fs';
-import { optimizeLater } from '../../commands/shared/v8-flags.ts';
+import { tuneForShortWork } from '../../commands/shared/v8-flags.ts';
 import { checkOptions } from '../../commands/check/options.ts';
 import { validateOptions } from '../../plan/options/accept.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
@@ -92,7 +92,7 @@ export default class Check extends TestCommand {
     await publisher.reserveFiles({ junit, markdown, html });
     const { checkFiles } = await import('./check-files.ts');
     // Large histories have a process of their own.
-    optimizeLater();
+    tuneForShortWork();
     return await checkFiles(files, {
       ...reading,
       checkers,

@@ -4,7 +4,7 @@ import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
 import { type RunFlags, runOptions } from '../../plan/options.ts';
 import type { RunOptions } from '../../commands/run/run.ts';
-import { tuneForRun } from '../../commands/shared/v8-flags.ts';
+import { tuneForShortWork } from '../../commands/shared/v8-flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import type { CommonFlags } from '../shared/help.ts';
 import { runFlags } from './flags.ts';
@@ -83,7 +83,7 @@ export default class Run extends TestCommand {
     const verbose = line.flags.verbose || output.verbose === true;
     const isQuiet = line.flags.quiet || output.quiet === true || this.jsonEnabled();
     await publisher.reserveFiles({ junit, markdown });
-    tuneForRun();
+    tuneForShortWork();
     const { runAndAnnounce } = await import('../../commands/run/run.ts');
     const { assertVerifiable, verifyRun } = await import('../../commands/shared/runs/verify.ts');
     const { createRunOutcome } = await import('./output.ts');

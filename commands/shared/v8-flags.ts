@@ -51,10 +51,12 @@ export function tuneForSimulation(): void {
   optimizeLater();
 }
 
-/** Tunes V8 for one run, whose nodes need the other cores more than a collector or a compiler does. */
-export function tuneForRun(): void {
+/** Tunes V8 for one run or a short check, in which helper threads would use more time than they save. */
+export function tuneForShortWork(): void {
   if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;
   setFlagsFromString('--no-parallel-scavenge');
+  // Most loops over a history of this size are over before TurboFan has compiled them.
+  setFlagsFromString('--invocation-count-for-osr=20000');
   optimizeLater();
 }
 
@@ -70,7 +72,7 @@ export function tuneForLongHistory(): void {
 }
 
 /** Leaves TurboFan to the hottest functions, in work that takes seconds and spreads over thousands of them. */
-export function optimizeLater(): void {
+function optimizeLater(): void {
   if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;
   setFlagsFromString('--invocation-count-for-turbofan=60000');
 }

@@ -26,7 +26,7 @@ import { type OperationCounts, createWitness } from './witness.ts';
 import { createTraitCollector } from './guess-checker.ts';
 
 /** Below this size, the memory that a table saves is not worth its time. */
-const minTableBytes = 8_000_000;
+const minTableBytes = 1_000_000;
 
 /** Reads a whole history into memory and checks it. */
 export async function checkInMemory(

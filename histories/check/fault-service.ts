@@ -29,9 +29,12 @@ export function trackFaultService(): FaultService {
         if (event.phase === 'active') active.set(event.faultId, event);
         else active.delete(event.faultId);
         if (active.size === 0) waiting.clear();
-      } else if (event.phase !== 'invoke') {
+        return;
+      }
+      if (active.size === 0) return;
+      if (event.phase !== 'invoke') {
         hasServed = waiting.delete(event.process) && event.phase === 'ok';
-      } else if (active.size > 0) {
+      } else {
         waiting.add(event.process);
         if (active.values().some((fault) => excusesOutage(fault, event.node))) return;
         attempts++;

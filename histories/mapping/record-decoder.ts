@@ -63,7 +63,7 @@ export interface DecodeOptions extends OpNaming {
 }
 
 /** The invocation that a completion belongs to. */
-export type Invocation = Pick<DecodedRecord, 'op' | 'key' | 'input'>;
+export type Invocation = Pick<DecodedRecord, 'op' | 'standardOp' | 'key' | 'input'>;
 
 /** Applies a layout to the records of one file, and audits whatever the layout does not cover. */
 export class RecordDecoder {
@@ -135,7 +135,10 @@ export class RecordDecoder {
     const { line } = record.where;
     const written = this.readOperation(fields, line);
     const named = written ?? invocation?.op;
-    const op = this.names.of(named ?? 'txn');
+    const op =
+      invocation !== undefined && named === invocation.op
+        ? invocation.standardOp
+        : this.names.of(named ?? 'txn');
     const input = isInvocation ? this.readInput(fields, op, line) : invocation?.input;
     const type = kind === 'whole' ? 'return' : kind;
     const outcome =
@@ -169,10 +172,7 @@ export class RecordDecoder {
     return {
       process: context.process,
       // An invocation and its completion may spell the name differently.
-      op:
-        invocation?.op !== undefined && this.names.of(invocation.op) === op
-          ? invocation.op
-          : written,
+      op: invocation?.standardOp === op ? (invocation.op ?? written) : written,
       standardOp: op,
       key,
       input: input === undefined || this.isPlaceholder(input, op, kind) ? null : input,

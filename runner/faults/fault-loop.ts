@@ -77,7 +77,7 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
       injector
         .listActive()
         .some(({ id }) => blocksPeers(options.nemeses, faults[id - firstId]?.kind ?? '')),
-    isKindPending: () => [...unfinished].some(isPending),
+    isKindPending: () => unfinished.entries().some(isPending),
     delayNs: () => injector.measureBusyNs(),
     postponedNs: () => (unfinished.size === 0 ? 0 : (pace?.delayNs() ?? sequence.measureLagNs())),
     lagNs: () => sequence.measureLagNs(),

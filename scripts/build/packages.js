@@ -42,6 +42,16 @@ const useGlobalThis = {
   ),
 };
 
+/** oclif sorts its commands by the locale, and loading its data takes a twentieth of the time of a short command. */
+const sortWithoutLocale = {
+  name: 'sort-without-locale',
+  transform: defineReplacement("the order of oclif's commands", (code, id) =>
+    /[\\/]@oclif[\\/]/.test(id)
+      ? code.replace('a.id.localeCompare(b.id)', '(a.id < b.id ? -1 : 1)')
+      : code,
+  ),
+};
+
 /** oclif needs the result only for its version string, and loading the package slows every command. */
 const skipWslDetection = replaceModule('wsl-utils', 'export const isWsl = false;');
 
@@ -147,6 +157,7 @@ async function bundle(name, { specifiers, from, to, installed }) {
       modules(entries),
       ...skipUnusedImports,
       useGlobalThis,
+      sortWithoutLocale,
       skipWslDetection,
       skipPublicSuffixes,
       requireChartJsByPath,

@@ -61,8 +61,8 @@ const shortPaths = {
 
 /**
  * By default, two modules share a chunk only if the same dynamic imports reach them, which splits the short
- * paths into 170 chunks. Here only the entry points divide them, so that no thread or subprocess loads more
- * than it imports, and the library loads nothing of the command line.
+ * paths into 170 chunks. Here only the entry points of threads and subprocesses divide them, so that none
+ * loads much more than it imports. The library loads nothing of the command line.
  */
 function createChunkNamer(dist, entryPoints) {
   const collect = (paths) =>
@@ -71,7 +71,10 @@ function createChunkNamer(dist, entryPoints) {
       listStaticImports,
     );
   const tiers = Object.entries(shortPaths).map(([name, paths]) => [name, collect(paths)]);
-  const others = entryPoints.filter((path) => !shortPaths.start.includes(path));
+  // An index is the library or a world, and is imported by a process that needs most of these modules anyway.
+  const others = entryPoints.filter(
+    (path) => !shortPaths.start.includes(path) && posix.basename(path) !== 'index.js',
+  );
   const reached = others.map((path) => collect([path]));
   return (id) => {
     const path = relative(dist, id);

@@ -47,8 +47,10 @@ export function createPossibleOperations(
   const compute = (state: number, base: number): void => {
     const { slots, kindAt, classAt } = open;
     const { reads, updates } = known;
-    reads.fill(0, base, base + words);
-    updates.fill(0, base, base + words);
+    for (let word = base; word < base + words; word++) {
+      reads[word] = 0;
+      updates[word] = 0;
+    }
     for (let place = 0; place < open.open; place++) {
       const slot = slots[place] as number;
       const kind = kindAt[slot] as number;

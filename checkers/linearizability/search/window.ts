@@ -59,8 +59,10 @@ export function createWindow(
       toggle(slot);
     },
     leave(slot: number): void {
-      const place = slots.indexOf(slot);
-      slots.copyWithin(place, place + 1, open.open--);
+      // For a few slots, the methods of a typed array take longer to call than these loops take to run.
+      let place = 0;
+      while (slots[place] !== slot) place++;
+      for (open.open--; place < open.open; place++) slots[place] = slots[place + 1] as number;
       toggle(slot);
     },
   });
