@@ -183,3 +183,13 @@ it('the whole text and the page list what was excused', async () => {
   expect(formatCampaign({ ...quiet, otherFindings })).toContain('excused: exit in write');
   expect(await renderCampaignPage({ ...quiet, otherFindings })).toContain('exit in write');
 });
+
+it('a warning is shown in the words of one run', () => {
+  const group = sampleCampaign.failures[0]!;
+  const examples = [{ ...group.examples[0]!, seed: 2, reason: 'the log of n1 ends with "bye"' }];
+  const kind = 'the log of a node ends with …';
+  const otherFindings = [{ ...group, status: 'warning', kind, count: 4, examples } as const];
+  expect(JSON.stringify(createCampaignDocument({ ...quiet, otherFindings }))).toContain(
+    '4 runs, such as seed 2: the log of n1 ends with',
+  );
+});

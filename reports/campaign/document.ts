@@ -102,7 +102,7 @@ export function createCampaignDocument(summary: CampaignSummary): Document {
       ),
       createListRow(
         'warning',
-        [...warning.map(labelGroup), ...formatHints(summary)],
+        [...warning.map((group) => describeGroup(group, summary)), ...formatHints(summary)],
         weights.advice,
       ),
     ),
