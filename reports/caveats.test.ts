@@ -3,7 +3,7 @@ import { isFaultEvent } from '../core/history/event.ts';
 import { listRoles } from '../core/system/roles.ts';
 import type { Run } from '../core/run/run.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import { listCaveats } from './caveats.ts';
+import { formatShrinkCommand, listCaveats } from './caveats.ts';
 import { verdictSection } from './page/sections.ts';
 import { sampleRun } from './testing/sample-run.ts';
 import { formatWhole } from './document/verbose.ts';
@@ -77,4 +77,11 @@ describe('caveats of an invalid run', () => {
     expect(formatWhole(createRunDocument(run))).toContain('had no baseline');
     expect(verdictSection(run).markup).toContain('had no baseline');
   });
+});
+
+it('only a violation without a reproduction is worth shrinking', () => {
+  const run = createRun(firstKillNs + 1, []);
+  expect(formatShrinkCommand(run)).toContain('dtest shrink');
+  const causes = [{ violation: { id: '1.0' }, reproduction: { requests: [] } }] as never;
+  expect(formatShrinkCommand({ ...run, results: { ...run.results, causes } })).toBeNull();
 });

@@ -41,15 +41,18 @@ export function listCaveats(run: Run): string[] {
   const lacksBaseline =
     run.plan.systemFile !== undefined && findPart(run, 'baseline') === undefined;
   // The control runs of a reproduction have done the job of a baseline.
-  const isReproduced = run.results.causes?.some(({ reproduction }) => reproduction !== undefined);
   // No client makes a program report a failure of its own.
   const isLogged = counterexample.part.checker === 'log-patterns';
-  if (lacksBaseline && faults.length === 0 && isReproduced !== true && !isLogged) {
+  if (lacksBaseline && faults.length === 0 && !isReproduced(run) && !isLogged) {
     return [
       'The violation occurred before any fault, and this run had no baseline. A wrong client or a cluster that never formed would look the same: check both with dtest try.',
     ];
   }
   return [];
+}
+
+function isReproduced({ results: { causes = [] } }: Run): boolean {
+  return causes.some(({ reproduction }) => reproduction !== undefined);
 }
 
 function findPart({ results }: Run, name: string): Verdict | undefined {
@@ -59,5 +62,7 @@ function findPart({ results }: Run, name: string): Verdict | undefined {
 /** Returns the command that finds out which faults a violation needs, or null if there is nothing to find out. */
 export function formatShrinkCommand(run: Run): string | null {
   if (!findCounterexample(run)?.witness.faults.length || 'shrunkFrom' in run.facts) return null;
+  // Its steps already have only the faults that it needs.
+  if (isReproduced(run)) return null;
   return `dtest shrink ${shellQuote(run.path)}${worldTraits[run.plan.world].isDeterministic ? '' : ' --rerun'}`;
 }
