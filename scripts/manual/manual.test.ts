@@ -18,7 +18,7 @@ import { findMissingPiece } from './shown-output.ts';
 const maxWords: Readonly<Record<string, number>> = {
   'ARCHITECTURE.md': 1700,
   'README.md': 600,
-  'benchmarks.md': 2200,
+  'benchmarks.md': 1800,
   'bugs.md': 2200,
   'bundled-systems.md': 1300,
   'campaigns.md': 2000,
