@@ -9,7 +9,7 @@ import { intersectClasses } from '../../../core/faults/fault-class.ts';
 import type { Cause } from '../../../core/verdict/cause.ts';
 import { isDoubt, isSameBug } from '../../../diagnosis/bugs/identity.ts';
 import { listBugs } from '../../../diagnosis/bugs/run-bugs.ts';
-import { findNeededAct } from '../../../diagnosis/experiment/shortened-runs.ts';
+import { type ShortenedRun, findNeededAct } from '../../../diagnosis/experiment/shortened-runs.ts';
 import type { BugSummary } from '../../../core/run/bug-summary.ts';
 import type { CampaignSummary } from '../../../core/run/campaign-summary.ts';
 import { nameNodesInData } from '../../../reports/node-names.ts';
@@ -51,6 +51,8 @@ export async function examineBugs(examination: Examination): Promise<void> {
   const { bugs, planners, pool, saver, workers, signal, hasTime, onRun } = examination;
   const groups = bugs.listGroups().filter(isExaminable).slice(0, maxExaminedBugs);
   const progress = { done: 0, total: groups.length, runs: 0 };
+  /** By saved run and cut. A detector reports many bugs in one run, and their experiments need the same runs. */
+  const shortened = new Map<string, ShortenedRun | undefined>();
   const examine = async ({ saved: [example], scope }: BugGroup): Promise<Examined[]> => {
     if (example === undefined) return [];
     const [{ bug, bugNumber, line }, path] = example;
@@ -68,9 +70,13 @@ export async function examineBugs(examination: Examination): Promise<void> {
       timeMs: plan.timeMs,
       whole: saver.wholeRuns.get(path),
       async run(cut) {
-        if (signal.aborted || !hasTime() || performance.now() > endMs) return undefined;
-        onRun({ ...progress, runs: progress.runs++ });
-        const run = await pool.shorten(plan, cut);
+        const key = `${path} ${cut.maxActs} ${cut.workloadEndNs}`;
+        if (!shortened.has(key)) {
+          if (signal.aborted || !hasTime() || performance.now() > endMs) return undefined;
+          onRun({ ...progress, runs: progress.runs++ });
+          shortened.set(key, await pool.shorten(plan, cut));
+        }
+        const run = shortened.get(key);
         if (run?.bugs.some((each) => isSameBug(each, bug)) === true) cuts.set(cut.maxActs, cut);
         return run;
       },
