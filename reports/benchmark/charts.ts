@@ -147,9 +147,10 @@ function distribution(group: Group): ChartDefinition | [] {
     );
     return { ...identifySeries([measured]), drawn: 'line', x, y };
   });
+  const origin = first.cell.load.kind === 'open' ? ', measured from each due time' : '';
   return buildPercentileChart(series, {
     name: `latency-by-percentile${group.suffix}`,
     title: `Latency by percentile at ${formatLoad(first.cell.load)}`,
-    subtitle: `${group.name}; all rounds combined, measured from each due time${explainTimeouts(cells.some(({ latencies }) => Number.isFinite(latencies?.lowerBoundFromMs)))}`,
+    subtitle: `${group.name}; all rounds combined${origin}${explainTimeouts(cells.some(({ latencies }) => Number.isFinite(latencies?.lowerBoundFromMs)))}`,
   });
 }

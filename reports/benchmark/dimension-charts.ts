@@ -54,7 +54,6 @@ function summarizeMetric(measured: MeasuredCell, name: (typeof loadMetrics)[numb
 export function buildLoadCharts({ name, suffix, cells }: Group): ChartDefinition[] {
   const sorted = cells.toSorted((a, b) => loadSize(a.cell.load) - loadSize(b.cell.load));
   const xLabel = cells[0]?.cell.load.kind === 'open' ? 'offered rate' : 'clients';
-  const subtitle = `${name}; total over all nodes`;
   // A fault may restart a node, which then loses its counts.
   const hasFault = cells[0]?.cell.fault != null;
   const metrics = loadMetrics.filter((metric) => !hasFault || !('isCount' in metric));
@@ -65,6 +64,7 @@ export function buildLoadCharts({ name, suffix, cells }: Group): ChartDefinition
     });
     const file = `${metric.name}-by-load${suffix}`;
     const { title, yLabel, yUnit } = metric;
+    const subtitle = metric.name === 'throughput' ? name : `${name}; total over all nodes`;
     return buildChart(points, { name: file, title, subtitle, xLabel, yLabel, yUnit });
   });
 }

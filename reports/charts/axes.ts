@@ -30,7 +30,8 @@ export function buildLatencyAxis(yLabel: string, latenciesMs: readonly number[])
   const axis = { yLabel, yUnit: 'ms', yScale: 'logarithmic' } as const;
   if (latenciesMs.length === 0) return { ...axis, yMin: 0.1, yMax: 1000 };
   const low = Math.floor(Math.log10(Math.max(findMin(latenciesMs), floorMs) * 0.95) * 3) / 3;
-  const high = Math.ceil(Math.log10(Math.max(findMax(latenciesMs), floorMs) * 1.05) * 3) / 3;
+  // With less room, the marks of requests that took the default timeout of 2 s would be cut in half.
+  const high = Math.ceil(Math.log10(Math.max(findMax(latenciesMs), floorMs) * 1.15) * 3) / 3;
   return { ...axis, yMin: 10 ** low, yMax: 10 ** Math.max(high, low + 1) };
 }
 

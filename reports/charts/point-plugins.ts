@@ -17,7 +17,7 @@ export function createErrorBarPlugin(definition: ChartDefinition, theme: Theme):
       ctx.lineWidth = 1.25;
       definition.series.forEach((series, at) => {
         if (series.low === undefined || !chart.isDatasetVisible(at)) return;
-        ctx.strokeStyle = series.drawn === 'bars' ? theme.faint : theme.marks[series.mark].color;
+        ctx.strokeStyle = series.drawn === 'bars' ? theme.text : theme.marks[series.mark].color;
         chart.getDatasetMeta(at).data.forEach(({ x }, index) => {
           const low = series.low?.[index];
           const high = series.high?.[index];
