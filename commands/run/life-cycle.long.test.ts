@@ -9,6 +9,7 @@ import {
   type StartingNode,
   type SystemDefinition,
   type Variables,
+  defineNemesis,
   defineSystem,
   http,
   run,
@@ -129,6 +130,29 @@ describe.concurrent('each start', () => {
     expect(formatWhole(createRunDocument(result.run))).toContain(
       '| error: cannot join the cluster',
     );
+  });
+
+  it('that follows a refused one must last, also if the last fault has made it', async ({
+    expect,
+  }) => {
+    const troubles: Variables[] = [{ REFUSES: 1 }, { GIVES_UP: 1 }];
+    const retrying = defineNemesis({
+      name: 'retrying',
+      uses: ['kill'],
+      targets: 'all',
+      inject: async ({ nodes: [, node] }) => {
+        await node?.kill();
+        await node?.start().catch(() => undefined);
+      },
+      heal: ({ nodes: [, node] }) => node?.start(),
+    });
+    const result = await runService({
+      variables: ({ id, start }) => (id === 'n2' && start === 'restart' && troubles.shift()) || {},
+      definition: { nemeses: [retrying], fullRestart: false },
+      faults: [{ fault: 'retrying', at: '1s', for: '1s' }],
+    });
+    expect(readLog(result.run, 'n2').match(/started with restart/g)).toHaveLength(3);
+    expect(result.valid, result.reason).toBe('valid');
   });
 });
 

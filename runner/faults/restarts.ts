@@ -35,6 +35,10 @@ export async function recoverWithRestarts(context: RunContext): Promise<string |
   const startNs = test.clock.nowNs();
   const done = new AbortController();
   const restarted = new Set<Node>();
+  // The healing of a fault may have made the latest attempt to start a node that keeps exiting.
+  for (const node of nodes) {
+    if ((await node.incarnations()).at(-2)?.exit !== undefined) restarted.add(node);
+  }
 
   const supervise = async (node: Node): Promise<void> => {
     for (let restarts = 0; !done.signal.aborted;) {

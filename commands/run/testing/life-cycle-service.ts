@@ -10,6 +10,7 @@ const {
   ID: id = '',
   DATA_DIR: dataDir = '',
   REFUSES,
+  GIVES_UP,
   SEALED,
   CHECKS_DATA,
   LOSES_DATA,
@@ -26,6 +27,9 @@ if (REFUSES !== undefined) {
   process.stderr.write('error: cannot join the cluster\n');
   process.exit(1);
 }
+
+// GIVES_UP: the node answers for a moment, and then exits as if it had failed to join.
+const giveUp = (): unknown => setTimeout(() => process.exit(1), 400);
 
 // CHECKS_DATA: the node has a file that must not change.
 const checkedFile = join(dataDir, 'checked.bin');
@@ -62,6 +66,7 @@ function respond(route: string | undefined, key: string, value: number): [number
 }
 
 createServer((request, response) => {
+  if (GIVES_UP !== undefined) giveUp();
   const [, route, key = '', value] = (request.url ?? '').split('/');
   const [status, body] = respond(route, key, Number(value));
   response.statusCode = status;
