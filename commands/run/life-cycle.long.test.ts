@@ -147,7 +147,8 @@ describe.concurrent('each start', () => {
       heal: ({ nodes: [, node] }) => node?.start(),
     });
     const result = await runService({
-      variables: ({ id, start }) => (id === 'n2' && start === 'restart' && troubles.shift()) || {},
+      variables: ({ id, start }) =>
+        id === 'n2' && start === 'restart' ? (troubles.shift() ?? {}) : {},
       definition: { nemeses: [retrying], fullRestart: false },
       faults: [{ fault: 'retrying', at: '1s', for: '1s' }],
     });
