@@ -8,7 +8,6 @@
  *
  * A temporary directory comes from `mkdtempDisposable` of Node.js, which removes only what it created.
  */
-import { randomUUID } from 'node:crypto';
 import {
   type WriteStream,
   chmodSync,
@@ -144,7 +143,7 @@ export async function replaceInside(
 ): Promise<void> {
   const target = reachInside(directory, path);
   await mkdir(dirname(target), { recursive: true });
-  const draft = join(dirname(target), `${temporaryPrefix}${randomUUID()}`);
+  const draft = join(dirname(target), `${temporaryPrefix}${crypto.randomUUID()}`);
   try {
     await writeFile(draft, content, { ...options, flag: 'wx' });
     await rename(draft, target);
