@@ -1,14 +1,17 @@
 /* Gives a node its own copy of a directory, so that what it writes to relative paths stays private. */
 // cspell:ignore pycache dylib pyvenv
-import { constants, existsSync, statSync } from 'node:fs';
-import { mkdir, readdir, stat, symlink, utimes } from 'node:fs/promises';
+import { type Stats, constants, existsSync, statSync, utimesSync } from 'node:fs';
+import { mkdir, readdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { forEachConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
 import { containsPath } from '../../core/host/contains-path.ts';
 import { createCopy, listFiles } from '../../core/host/files.ts';
 import { workDirectoryPrefix } from './work-directory.ts';
 
 const maxBytes = 500_000_000;
 const minLinkedBytes = 200_000;
+/** One at a time, each copy would wait for a thread and then for the event loop, which takes longer than copying. */
+const concurrentCopies = 32;
 const skipped = /^(?:\.git|__pycache__)$/;
 /** Dependencies and build caches are large, and nodes keep no data in them. */
 const linkedDirectories = /^(?:node_modules|vendor|third_party|target|_deps|CMakeFiles|\.gradle)$/;
@@ -25,6 +28,7 @@ export function getWorkingCopy(nodeDirectory: string): string {
  */
 export async function createWorkingCopy(source: string, target: string): Promise<void> {
   let bytes = 0;
+  const files: CopiedFile[] = [];
   const copyDirectory = async (from: string, to: string): Promise<void> => {
     await mkdir(to);
     for (const entry of await readdir(from, { withFileTypes: true })) {
@@ -36,7 +40,13 @@ export async function createWorkingCopy(source: string, target: string): Promise
       } else if (entry.isDirectory() && !isRunDirectory(path, entry.name, target)) {
         await copyDirectory(path, copy);
       } else if (entry.isFile()) {
-        bytes += await copyOrLink(path, copy);
+        const stats = statSync(path);
+        if (isLargeProgram(path, stats)) {
+          await symlink(path, copy);
+          continue;
+        }
+        files.push({ path, copy, stats });
+        bytes += stats.size;
       }
       if (bytes <= maxBytes) continue;
       throw new Error(
@@ -45,6 +55,7 @@ export async function createWorkingCopy(source: string, target: string): Promise
     }
   };
   await copyDirectory(source, target);
+  await forEachConcurrent(files, { workers: concurrentCopies }, copyFile);
 }
 
 /** Lists the files of a copy that were written after a time, relative to it. */
@@ -67,15 +78,18 @@ function isRunDirectory(path: string, name: string, target: string): boolean {
   return /^\d{4}-\d\d-\d\dT/.test(name) && existsSync(join(path, 'test.json'));
 }
 
-/** Resolves with the number of bytes copied. */
-async function copyOrLink(path: string, copy: string): Promise<number> {
-  const { size, mode, atime, mtime } = await stat(path);
-  if (size >= minLinkedBytes && ((mode & constants.S_IXUSR) !== 0 || libraries.test(path))) {
-    await symlink(path, copy);
-    return 0;
-  }
+function isLargeProgram(path: string, { size, mode }: Stats): boolean {
+  return size >= minLinkedBytes && ((mode & constants.S_IXUSR) !== 0 || libraries.test(path));
+}
+
+interface CopiedFile {
+  readonly path: string;
+  readonly copy: string;
+  readonly stats: Stats;
+}
+
+async function copyFile({ path, copy, stats }: CopiedFile): Promise<void> {
   await createCopy(path, copy);
   // Otherwise a build tool would compile everything again.
-  await utimes(copy, atime, mtime);
-  return size;
+  utimesSync(copy, stats.atime, stats.mtime);
 }
