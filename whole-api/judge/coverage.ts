@@ -97,7 +97,7 @@ export function listComparisonEntries(
   const crashName = 'a crash within a request';
   const whyNoTwin = steps.some(({ kind }) => kind === 'crash')
     ? 'a run with a crash has no such twin'
-    : 'no request followed a fault';
+    : 'no write was accepted, or no request followed a fault';
   const whyNoComparison =
     twin?.kind === 'incomparable' && twin.write !== undefined
       ? `${twin.write} had no answer, or went another way by chance; list it in \`api.without\``

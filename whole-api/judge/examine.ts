@@ -124,7 +124,11 @@ async function examineFaults(
   if (typeof ofCrash === 'object')
     return { verdict: createViolation([ofCrash], controls), record: [] };
   // A crash may or may not have applied its request, so no twin can be built for that run.
-  const hasTwin = hasLaterRequest(transcript) && crash === undefined && problem === undefined;
+  const hasTwin =
+    hasLaterRequest(transcript) &&
+    crash === undefined &&
+    problem === undefined &&
+    countWrites(transcript).accepted > 0;
   const ofTwin = hasTwin ? await examineTwin(transcript, controls) : undefined;
   if (ofTwin?.kind === 'finding')
     return { verdict: createViolation([ofTwin.finding], controls), record: [] };

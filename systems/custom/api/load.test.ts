@@ -54,6 +54,11 @@ it('reads Swagger 2 in YAML, with a reference to another file', async () => {
   expect(sent).toContain('PUT /v1/jobs/a {"kind":"short"}');
 });
 
+it('a JSON body that nothing describes is an object', async () => {
+  const sent = await generate(describeBody({}));
+  expect(new Set(sent.map((each) => each.slice(0, 12)))).toEqual(new Set(['POST /jobs {']));
+});
+
 it('ends a recursive schema, and takes only the path of a server', async () => {
   const $ref = '#/components/schemas/Job';
   const Job = { properties: { parts: { type: 'array', items: { $ref } } } };

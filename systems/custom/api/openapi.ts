@@ -263,7 +263,10 @@ function findBody(
       ? (tryParseJson(each) ?? each)
       : each,
   );
-  return { type, shape: shapes.toShape(media.schema, examples), encoding: media.encoding };
+  const shape = type.includes('json')
+    ? shapes.toDocumentShape(media.schema, examples)
+    : shapes.toShape(media.schema, examples);
+  return { type, shape, encoding: media.encoding };
 }
 
 function render(

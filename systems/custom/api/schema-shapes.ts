@@ -61,6 +61,12 @@ export class SchemaShapes {
     }
   }
 
+  /** The same for a whole JSON body, which is nearly always an object if nothing describes it. */
+  toDocumentShape(schema: Json | undefined, examples: readonly Json[]): Shape {
+    const shape = this.toShape(schema, examples);
+    return shape === anyValue ? this.toShape({ type: 'object' }, []) : shape;
+  }
+
   #getShape(given: Json | undefined): Shape {
     const isAlias = isObject(given) && Object.keys(given).join() === '$ref';
     const schema = isAlias ? this.#documents.follow(given) : given;
