@@ -126,7 +126,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the hold of a goroutine', () 
       command: ({ program, address }) => [program, address],
     });
     expect(await listRequests(system)).toContainEqual(
-      expect.stringMatching(/held before a lock in main\.store \(\S*main\.go:23\) ← /),
+      expect.stringMatching(/held before a lock in main\.store \(\S*main\.go:24\) ← /),
     );
   });
 
@@ -138,7 +138,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the hold of a goroutine', () 
       command: ({ address }) => [program, address, 'missing'],
     });
     expect(await listRequests(system)).toContainEqual(
-      expect.stringMatching(/its call of openat in main\.main\.func1 \(\S*main\.go:33\)\)$/),
+      expect.stringMatching(/its call of openat in main\.main\.func1 \(\S*main\.go:34\)\)$/),
     );
   });
 });

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/signal"
 	"sync"
 )
 
@@ -37,5 +38,7 @@ func main() {
 	http.HandleFunc("GET /counters/{name}", func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, `{"value": %d}`, load(r.PathValue("name")))
 	})
+	// Most servers have this further goroutine that waits.
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt)
 	panic(http.ListenAndServe(os.Args[1], nil))
 }

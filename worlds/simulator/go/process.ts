@@ -130,11 +130,11 @@ export class GoProcess implements Program {
     return runtime.parseStacks(text).find(({ id }) => id !== '0')?.frames ?? [];
   }
 
-  /** A dump does not say which goroutine a thread is. But a blocked call is the only wait for I/O outside the poller. */
+  /** A dump does not say which goroutine a thread is. But a blocked call is the only wait for I/O that is not for the poller or a signal. */
   readHeldStack(): readonly StackFrame[] {
     const [held, ...others] = this.dumpStacks().filter(
       ({ state, frames }) =>
-        state === 'IO wait' && !frames.some(({ name }) => name.endsWith('runtime_pollWait')),
+        state === 'IO wait' && !frames.some(({ name }) => /(?:runtime_pollWait|signal_recv)$/.test(name)),
     );
     return others.length === 0 ? (held?.frames ?? []) : [];
   }
