@@ -134,7 +134,8 @@ export class GoProcess implements Program {
   readHeldStack(): readonly StackFrame[] {
     const [held, ...others] = this.dumpStacks().filter(
       ({ state, frames }) =>
-        state === 'IO wait' && !frames.some(({ name }) => /(?:runtime_pollWait|signal_recv)$/.test(name)),
+        state === 'IO wait' &&
+        !frames.some(({ name }) => /(?:runtime_pollWait|signal_recv)$/.test(name)),
     );
     return others.length === 0 ? (held?.frames ?? []) : [];
   }
