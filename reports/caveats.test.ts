@@ -69,7 +69,8 @@ describe('caveats of an invalid run', () => {
   });
 
   it('do not blame the client for a failure that the program has logged', () => {
-    expect(listCaveats(createRun(firstFaultNs - 1, [], 'log-patterns'))).toEqual([]);
+    for (const checker of ['log-patterns', 'detectors'])
+      expect(listCaveats(createRun(firstFaultNs - 1, [], checker))).toEqual([]);
   });
 
   it('appear in the terminal and in the report', () => {

@@ -40,9 +40,9 @@ export function listCaveats(run: Run): string[] {
   }
   const lacksBaseline =
     run.plan.systemFile !== undefined && findPart(run, 'baseline') === undefined;
-  // The control runs of a reproduction have done the job of a baseline.
   // No client makes a program report a failure of its own.
-  const isLogged = counterexample.part.checker === 'log-patterns';
+  const isLogged = ['log-patterns', 'detectors'].includes(counterexample.part.checker);
+  // The control runs of a reproduction have done the job of a baseline.
   if (lacksBaseline && faults.length === 0 && !isReproduced(run) && !isLogged) {
     return [
       'The violation occurred before any fault, and this run had no baseline. A wrong client or a cluster that never formed would look the same: check both with dtest try.',

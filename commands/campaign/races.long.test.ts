@@ -79,7 +79,7 @@ describe.skipIf(!isLinux() || isArm64 || !isInstalled('go'))('a campaign of a Go
     const { stdout } = await dtest('none', ['campaign', shop, '--seeds', '3..5', '--json']);
     const { bugs, codeCoverage } = JSON.parse(stdout) as CampaignSummary;
     expect(bugs.map(({ title }) => title).sort()).toEqual([
-      'api: both succeeded in a race at /shows/{}/sales',
+      'api: both succeeded in a race of POST /shows/{show}/sales with itself',
       'data race in main.count `requests++`',
     ]);
     expect(codeCoverage).toMatchObject([{ system: 'shop' }]);

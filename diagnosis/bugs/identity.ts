@@ -120,7 +120,7 @@ function labelRule(violation: CauseViolation): string {
   if (violation.kind !== 'anomaly') return signature;
   return violation.checker === 'invariants'
     ? labelFailureKind(signature)
-    : signature.replaceAll('#', 'N');
+    : signature.replaceAll(/#(?!\d)/gu, 'N');
 }
 
 /** A lost write shows as a stale read if its key is overwritten before the loss is certain. */

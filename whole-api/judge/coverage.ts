@@ -118,7 +118,11 @@ export function listComparisonEntries(
       ? createUntried(twinName, whyNoTwin, 'declaration')
       : owe(twinName, twin.kind !== 'incomparable', whyNoComparison),
     crash === undefined
-      ? createUntried(crashName, 'it needs --world sim --nemesis ambush:kill', 'declaration')
+      ? createUntried(
+          crashName,
+          'it needs a simulated program with files, and --nemesis ambush:kill',
+          'declaration',
+        )
       : owe(crashName, crash === 'same', 'a control run or a read failed'),
   ];
 }

@@ -289,6 +289,7 @@ function hasSameStatuses(one: Observation, other: Observation): boolean {
  */
 export function nameRule({ pair }: Pick<Race, 'pair'>, outcome: HarmfulOutcome): string {
   if (outcome.kind === 'damaged') return `a race ${nameOutcome(outcome)}`;
-  const operations = pair.map(({ operation }) => operation).sort();
-  return `${nameOutcome(outcome) || 'no answer'} in a race of ${operations.join(' and ')}`;
+  const [one, other] = pair.map(({ operation }) => operation).sort();
+  const partner = one === other ? 'with itself' : `and ${other}`;
+  return `${nameOutcome(outcome) || 'no answer'} in a race of ${one} ${partner}`;
 }
