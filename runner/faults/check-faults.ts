@@ -4,6 +4,7 @@ import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { assertFaultsWork } from '../../core/faults/preflight.ts';
 import { listFaultableNodes } from '../../core/system/roles.ts';
 import { isOptionalKind } from './fault-plan.ts';
+import { nameUnaimed } from './fault-choice.ts';
 import type { RunListener, Test } from '../test.ts';
 
 /** Throws if the cluster does not support a fault that the run needs. */
@@ -37,10 +38,10 @@ export async function runPreflight(
       } catch (error) {
         if (!isOptionalKind(plan, kind)) throw error;
         if (errors.size === 0) onNote?.(`warning: ${messageOf(error)}`);
-        errors.set(variant, error);
+        errors.set(variant, error).set(nameUnaimed(variant), error);
       }
     }
-    if (errors.size > 0) nemeses.set(kind, disable(nemesis, errors, errors.size === variants.size));
+    if (errors.size > 0) nemeses.set(kind, disable(nemesis, errors, variants.isSubsetOf(errors)));
   }
   return nemeses;
 }

@@ -142,9 +142,13 @@ export function drawFault(
  * does not wait for the leader takes any node if there is none. It is then a `kill:one`.
  */
 function nameVariant({ variant, targets }: Fault, { leader }: FaultScope): string {
-  if (variant === 'follower') return leader === undefined ? 'one' : variant;
-  const hitsLeader = leader !== undefined && targets.includes(leader);
-  return hitsLeader ? variant : variant.replace(/^(isolate-)?leader$/, '$1one');
+  const isAimed = leader !== undefined && (variant === 'follower' || targets.includes(leader));
+  return isAimed ? variant : nameUnaimed(variant);
+}
+
+/** Returns the variant that does the same to any node. */
+export function nameUnaimed(variant: string): string {
+  return variant.replace(/^(?:(isolate-)?leader|follower)$/, '$1one');
 }
 
 /** Returns the members with which the run began, or undefined if membership is fixed. */
