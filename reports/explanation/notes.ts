@@ -100,7 +100,7 @@ function describeSuspectRequest({ history, toNs, plan, witness }: Scene): string
     : [];
 }
 
-/** Has a sentence for each way to fail. No answer comes first, and then 500, because other statuses are chosen. */
+/** Has a sentence for each status. No answer and 500 come first, because a service sends 501 or 503 on purpose. */
 function describeFailedRequests(history: Scene['history']): string[] {
   const failed = [...readOperations(history)].flatMap(({ invoke: { op, value }, complete }) => {
     if (!Object.values<string>(apiOps).includes(op) || !isString(value)) return [];

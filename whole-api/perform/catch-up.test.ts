@@ -1,45 +1,32 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import type { ObservedDifference } from '../observations/transcript.ts';
-import { getCatchUpMs, hasChangedAgain } from './catch-up.ts';
+import { getCatchUpMs, isRenewed } from './catch-up.ts';
 
-/** One write has sent `sent`, and got `body`. */
-function getWaitMs(change: Partial<ObservedDifference>, sent: Json, body: Json, status = 200) {
-  const transcript = {
-    steps: [{ kind: 'write', id: 1, operation: 'PATCH /cards/{id}', args: { body: sent } }],
-    exchanges: new Map([[1, { text: '', command: [], answers: [{ status, body }] }]]),
-  } as const;
-  const seen = { across: 'fault', field: 'card.done', before: true, after: false, ...change };
-  return getCatchUpMs(seen as ObservedDifference, transcript, false);
+const writes = {
+  steps: [{ kind: 'write', id: 1, operation: 'PUT /jobs/a', args: { body: { state: 'mine' } } }],
+  exchanges: new Map([[1, { text: '', command: [], answers: [{ status: 200, body: null }] }]]),
+} as const;
+
+function see(before: Json, after: Json, across = 'fault') {
+  return { across, field: 'job.state', before, after } as ObservedDifference;
 }
 
-it('gives only the usual time to settle to a value that a write has sent and returned', () => {
-  expect(getWaitMs({}, { done: true }, { cards: [{ done: true }] })).toBe(10_000);
+it('waits for a background job, even if a write has sent the value', () => {
+  const seen = [see('mine', 'b'), see(true, false), see('1', '2'), see('a', 'b', 'replica')];
+  expect(seen.map((each) => getCatchUpMs(each, writes, false))).toEqual(Array(4).fill(30_000));
 });
 
-it('waits for a background job if the value may be its work', () => {
-  const done = { done: true };
-  expect([
-    getWaitMs({}, {}, done),
-    getWaitMs({}, done, { done: false }),
-    getWaitMs({}, done, done, 409),
-    getWaitMs({ after: undefined }, done, done),
-    getWaitMs({ across: 'replica' }, done, done),
-    getWaitMs({ before: '1', after: '2' }, {}, {}),
-  ]).toEqual(Array(6).fill(30_000));
+it('watches a text that no write has sent for more than a minute', () => {
+  expect(getCatchUpMs(see('a', 'b'), writes, false)).toBe(65_000);
 });
 
-it('watches a text for more than a minute', () => {
-  expect(getWaitMs({ before: 'ab', after: 'cd' }, {}, {})).toBe(65_000);
-});
-
-it('takes only a third text for a sign of renewal', () => {
-  const changes = (before: Json, after: Json, later: Json): boolean =>
-    hasChangedAgain({ field: 'token', before, after }, { field: 'token', before, after: later });
-  expect(changes('a', 'b', 'c')).toBe(true);
-  expect([changes('a', 'b', 'b'), changes(50, 60, 59), changes('50', '60', '59')]).toEqual([
-    false,
-    false,
-    false,
-  ]);
+it.for<[before: Json, after: Json, later: Json, expected: boolean]>([
+  ['a', 'b', 'c', true],
+  ['a', 'b', 'b', false],
+  ['mine', 'loading', 'lost', false],
+  [50, 60, 59, false],
+  ['50', '60', '59', false],
+])('whether %s, %s and then %s is a renewal: %s', ([before, after, later, expected]) => {
+  expect(isRenewed(see(before, after), see(before, later), writes)).toBe(expected);
 });

@@ -27,7 +27,7 @@ import {
   isServerFailure,
   repeatAfterMs,
 } from './reader.ts';
-import { getCatchUpMs, hasChangedAgain } from './catch-up.ts';
+import { getCatchUpMs, isRenewed } from './catch-up.ts';
 import { LockoutWatch } from './lockout.ts';
 
 /** A lifetime that a restart has renewed counts down through its old value. One that has returned stays for this long. */
@@ -297,14 +297,15 @@ export class Sequence implements Disposable {
         : [];
     const readings = new Map(open.map(({ read, answers: [answer] }) => [read, { read, answer }]));
     const { hasVirtualTime } = worldTraits[world];
+    const writes = this.getTranscript();
     const converge = (settleMs: number): Promise<ReadDifference[]> =>
       this.#reader.converge([...readings.values()], {
         ...options,
         settleMs,
         waitsFor: (each) =>
-          open.some((other) => overlaps(each, other) && !hasChangedAgain(other, each)),
+          open.some((other) => overlaps(each, other) && !isRenewed(other, each, writes)),
       });
-    const waitsMs = open.map((each) => getCatchUpMs(each, this.getTranscript(), hasVirtualTime));
+    const waitsMs = open.map((each) => getCatchUpMs(each, writes, hasVirtualTime));
     const later = await converge(Math.max(defaultSettleMs, ...waitsMs) - defaultSettleMs);
     if (hasVirtualTime && open.some((each) => !later.some((other) => overlaps(each, other)))) {
       await this.#reader.pause(stayMs);
@@ -318,8 +319,7 @@ export class Sequence implements Disposable {
       if (!open.includes(each) || this.#reader.isOver()) return 'lasting';
       const same = later.filter((other) => overlaps(each, other));
       if (same.length === 0) return 'gone';
-      const isRenewed = each.across === 'fault' && same.every((one) => hasChangedAgain(each, one));
-      return isRenewed ? 'renewed' : 'lasting';
+      return same.every((one) => isRenewed(each, one, writes)) ? 'renewed' : 'lasting';
     });
     this.#transient.push(...gone);
     this.#renewed.push(...renewed.map(({ read, field }) => `${read.operation} ${field}`));
