@@ -1,7 +1,7 @@
 import type { Reporter } from '../core/run/reporter.ts';
 import type { Run } from '../core/run/run.ts';
 import { buildRunCharts } from './charts/all.ts';
-import { renderExplanationSection } from './explanation/section.ts';
+import { renderExplanationSection, renderOtherBugSection } from './explanation/section.ts';
 import { shorten } from '../core/visible-text.ts';
 import { buildMessageBlock } from './messages/block.ts';
 import { operationBlock } from './operations/block.ts';
@@ -42,6 +42,7 @@ async function reportPage(run: Run): Promise<string> {
   const sections: PageSection[] = [
     ['verdict', 'Verdict', verdictSection(run)],
     ['explanation', 'What happened', renderExplanationSection(run, formatShrinkCommand(run))],
+    ['other-bugs', 'Other bugs', renderOtherBugSection(run)],
     ['overview', 'The run', overviewSection(run)],
     ['messages', 'Timeline', messages && messageSection(messages, formatDebugCommand(run))],
     ['thresholds', 'Thresholds', thresholdSection(run)],

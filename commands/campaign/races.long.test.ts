@@ -1,5 +1,5 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { bin } from '../../cli/testing/installation.ts';
@@ -8,10 +8,14 @@ import type { BugSummary } from '../../core/run/bug-summary.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import type { Results } from '../../core/run/run.ts';
+import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
+import { unescaped } from '../../reports/testing/tags.ts';
 import { isArm64 } from '../../worlds/simulator/linux/abi.ts';
 
 const cwd = createSuiteDirectory();
 const main = join(cwd, 'main.go');
+const shop = join(import.meta.dirname, '../../examples/go-shop/dtest.system.ts');
 
 beforeAll(() => {
   cpSync(join(import.meta.dirname, '../../worlds/simulator/go/testing/racy/main.go'), main);
@@ -75,7 +79,6 @@ describe.skipIf(!isLinux() || isArm64 || !isInstalled('go'))('a campaign of a Go
   });
 
   it('has the detector and the code coverage also in the workload api', async () => {
-    const shop = join(import.meta.dirname, '../../examples/go-shop/dtest.system.ts');
     const { stdout } = await dtest('none', ['campaign', shop, '--seeds', '3..5', '--json']);
     const { bugs, codeCoverage } = JSON.parse(stdout) as CampaignSummary;
     expect(bugs.map(({ title }) => title).sort()).toEqual([
@@ -83,6 +86,42 @@ describe.skipIf(!isLinux() || isArm64 || !isInstalled('go'))('a campaign of a Go
       'data race in main.count `requests++`',
     ]);
     expect(codeCoverage).toMatchObject([{ system: 'shop' }]);
+  });
+
+  it.each([
+    ['two data races', './dtest.system.mjs'],
+    ['a data race and a race of requests', shop],
+  ])('tells each of %s its own story, from one saved run', async (_, system) => {
+    const run = (...args: string[]) => dtest('requests,size', args, '-race');
+    rmSync(join(cwd, 'dtest-bugs'), { recursive: true, force: true });
+    const { stdout } = await run('campaign', system, '--seeds', '4', '--json');
+    const { bugs, path: campaignPath } = JSON.parse(stdout) as CampaignSummary;
+    const [first, second] = bugs.map(({ example }) => example!);
+    expect([first, second]).toMatchObject([{ bugNumber: 1 }, { bugNumber: 2, path: first!.path }]);
+    const find = (path: string, pattern: RegExp) =>
+      unescaped(pattern.exec(readFileSync(resolve(cwd, path), 'utf8'))![1]!);
+    const headline = /<p class="reason value">(.*?)<\/p>/su;
+    // A data race is told by its stacks, and a race of requests by its steps.
+    const steps = (id: string) =>
+      new RegExp(`id="${id}".*?(?:<ol class="story">|on n1:</p>)(.*?)</(?:ol|pre)>`, 'su');
+    const page = join(first!.path!, 'report.html');
+    const summary = join(campaignPath, 'summary.html');
+
+    expect(find(page, headline)).toBe(first!.reason);
+    expect(find(page, /id="bug-2">\s*<h3>(.*?)<\/h3>/su)).toContain(second!.reason);
+    expect(find(summary, steps('bug-1'))).toBe(find(page, steps('verdict')));
+    expect(find(summary, steps('bug-2'))).toBe(find(page, steps('bug-2')));
+    expect(find(summary, /id="bug-2".*?saved: <a href="(.*?)"/su)).toMatch(/report\.html#bug-2$/u);
+
+    const replayed = await run('replay', `${second!.path}#2`, '--json');
+    const { runs } = JSON.parse(replayed.stdout) as { runs: [Record<'path' | 'reason', string>] };
+    const [{ path, reason }] = runs;
+    const again = join(path, 'report.html');
+    expect([reason, find(again, headline)]).toEqual([second!.reason, second!.reason]);
+    expect(find(again, steps('verdict'))).toBe(find(page, steps('bug-2')));
+    const [, number = 1] = find(again, /id="replay-command"[^>]*>(.*?)<\//su).split('#');
+    const results = JSON.parse(readFileSync(resolve(cwd, path, 'results.json'), 'utf8')) as Results;
+    expect(listBugs(results)[Number(number) - 1]?.summary).toBe(second!.reason);
   });
 
   it('tests a fixed race only with the detector', async () => {

@@ -13,7 +13,8 @@ import {
 import { addCausesOfBugs } from './bugs/examine-bugs.ts';
 import { formatMarkdown } from '../../reports/document/markdown.ts';
 import { createCampaignDocument } from '../../reports/campaign/document.ts';
-import { renderStory } from '../../reports/explanation/section.ts';
+import type { BugSummary } from '../../core/run/bug-summary.ts';
+import { renderBugStory } from '../../reports/explanation/section.ts';
 import type { Markup } from '../../reports/markup/markup.ts';
 
 /**
@@ -56,13 +57,15 @@ async function writeFiles(summary: CampaignSummary): Promise<CampaignSummary> {
 }
 
 /** Reads the story of each bug's saved run. A run that was aborted or deleted has none. */
-async function readStories({ bugs }: CampaignSummary): Promise<Map<string, Markup>> {
-  const stories = new Map<string, Markup>();
-  for (const path of bugs.flatMap(({ example }) => example?.path ?? [])) {
+async function readStories({ bugs }: CampaignSummary): Promise<Map<BugSummary, Markup>> {
+  const stories = new Map<BugSummary, Markup>();
+  for (const bug of bugs) {
+    const { path = null } = bug.example ?? {};
+    if (path === null) continue;
     const story = await readJson(join(path, explanationFile))
-      .then((saved) => renderStory(saved as Explanation))
+      .then((saved) => renderBugStory(saved as Explanation, bug))
       .catch(() => undefined);
-    if (story !== undefined) stories.set(path, story);
+    if (story !== undefined) stories.set(bug, story);
   }
   return stories;
 }

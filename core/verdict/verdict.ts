@@ -35,6 +35,11 @@ export function findDecidingPart(verdict: Verdict): Verdict | null {
   return verdict;
 }
 
+/** Whether a verdict is this part, or has it at any depth. */
+export function hasPart(verdict: Verdict, part: Verdict): boolean {
+  return verdict === part || (verdict.parts ?? []).some((each) => hasPart(each, part));
+}
+
 const rank: Record<Validity, number> = { valid: 0, unknown: 1, invalid: 2 };
 
 /** Returns the worst validity: invalid, then unknown, then valid. An empty input is valid. */

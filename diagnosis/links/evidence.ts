@@ -3,7 +3,7 @@
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import { findRespondingNode } from '../../core/history/history.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import { type Verdict, hasPart } from '../../core/verdict/verdict.ts';
 import { listViolations, selectViolation } from '../evidence/violations.ts';
 import { formatViolationId, listInvalidParts, resolveViolation } from '../evidence/witness.ts';
 import { classifyFailure } from '../failure-kind.ts';
@@ -53,7 +53,7 @@ export function listEvidence(scene: Scene): Evidence[] {
   // A checker's verdict is a finding too, but only its own evidence has the operations.
   const isFindingOf = (finding: RunFinding, part: Verdict): boolean =>
     finding.kind === 'anomaly' &&
-    (verdict.parts ?? [verdict]).some((each) => hasFinding(each, finding) && contains(each, part));
+    (verdict.parts ?? [verdict]).some((each) => hasFinding(each, finding) && hasPart(each, part));
   // The findings leave out what only repeats another, such as the log line of a crash.
   const isListed = (part: Verdict): boolean =>
     findings.length === 0 ||
@@ -77,10 +77,6 @@ export function listEvidence(scene: Scene): Evidence[] {
 
 function hasFinding(verdict: Verdict, { cause }: RunFinding): boolean {
   return cause === classifyFailure(verdict)?.signature;
-}
-
-function contains(verdict: Verdict, part: Verdict): boolean {
-  return verdict === part || (verdict.parts ?? []).some((each) => contains(each, part));
 }
 
 /** Each further example takes two passes through the history, so a long one gets fewer. */

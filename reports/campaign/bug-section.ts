@@ -15,8 +15,8 @@ import { describeCount, labelBug, listBugCommands, listBugFacts, statusLabels } 
 import { type GroupContext, savedLink } from './sections.ts';
 
 export interface BugContext extends Pick<GroupContext, 'toRelative'> {
-  /** The story of each saved run, by its directory. */
-  readonly stories: ReadonlyMap<string, Markup>;
+  /** The story that the saved run of a bug tells about it. */
+  readonly stories: ReadonlyMap<BugSummary, Markup>;
 }
 
 const maxBugs = 100;
@@ -71,26 +71,22 @@ function renderBug(
   { toRelative, stories }: BugContext,
 ): Markup {
   const { path = null, bugNumber = 1 } = bug.example ?? {};
-  const story = path === null ? undefined : stories.get(path);
+  const story = stories.get(bug);
   const { otherExamples = [], ...own } = bug;
   const further = otherExamples.map(
     (each) => markup`<dt>also</dt><dd class="value">seed ${each.seed}: ${clip(each.reason, 1000)}
-${each.path === null ? renderCommandLine(each.command) : savedLink(each.path, toRelative?.(each.path), 'invalid')}</dd>`,
+${each.path === null ? renderCommandLine(each.command) : savedLink(each.path, toRelative?.(each.path), 'invalid', each.bugNumber)}</dd>`,
   );
   const facts = listBugFacts(own).map(
     ([name, text]) => markup`<dt>${name}</dt><dd class="value">${clip(text, 1000)}</dd>`,
   );
   const [first, ...others] = listBugCommands(bug).map(([, text]) => renderCommandLine(text));
-  const told = story !== undefined && [
-    bugNumber > 1 && renderNote('This run shows another bug first, with which its story begins.'),
-    story,
-  ];
   const tone = bug.status === 'fixed' ? 'fixed' : 'unknown';
   return markup`<article id="bug-${number}" class="group ${isFailing(bug) ? 'invalid' : tone}">
 <h3><span class="status">${statusLabels[bug.status]}</span> ${renderValue(label, 1000)} <span class="times">${describeCount(bug)}</span></h3>
 <dl class="exercised">${facts}${further}</dl>
 ${first}
-${told && (isFailing(bug) ? told : renderDetails('story', told))}
-${path !== null && markup`<p class="small">saved: ${savedLink(path, toRelative?.(path), 'invalid')}</p>`}
+${story && (isFailing(bug) ? story : renderDetails('story', story))}
+${path !== null && markup`<p class="small">saved: ${savedLink(path, toRelative?.(path), 'invalid', bugNumber)}</p>`}
 ${others.length > 0 && renderDetails('other commands', others, 'small')}</article>`;
 }

@@ -123,12 +123,14 @@ export function savedLink(
   path: string,
   directory: string | undefined,
   outcome: Group['outcome'],
+  bugNumber = 1,
 ): Markup {
   const shown = markup`<code>${clip(path, 500)}</code>`;
   if (directory === undefined) return shown;
   const file = outcome === 'crashed' ? 'crash.txt' : 'report.html';
   const segments = directory.toWellFormed().split(/[\\/]/u).map(encodeURIComponent);
-  return markup`<a href="${[...segments, file].join('/')}">${shown}</a>`;
+  const fragment = bugNumber === 1 ? '' : `#bug-${bugNumber}`;
+  return markup`<a href="${[...segments, file].join('/')}${fragment}">${shown}</a>`;
 }
 
 /** Renders the "Notes" section, which lists a campaign's problems. */

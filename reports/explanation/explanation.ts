@@ -32,6 +32,13 @@ export interface Explanation {
   readonly posixDamage?: string;
   /** The state of the nodes that the steps name, at the violation. */
   readonly nodes: readonly { readonly node: string; readonly held: StateSummary }[];
+  /** The stories of the run's other bugs. Absent if it has none. */
+  readonly otherBugs?: readonly OtherBugStory[];
+}
+
+export interface OtherBugStory extends Explanation {
+  /** The place of the bug among those of the run, as in `RUN#2`. */
+  readonly bugNumber: number;
 }
 
 export interface Lead {

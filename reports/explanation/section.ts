@@ -8,9 +8,20 @@ import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 import { plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../../core/visible-text.ts';
-import { renderList, renderCodeBlock, renderCommand, renderDetails } from '../page/elements.ts';
+import {
+  renderList,
+  renderCodeBlock,
+  renderCommand,
+  renderCommandLine,
+  renderDetails,
+  renderSection,
+  renderValue,
+} from '../page/elements.ts';
+import type { BugSummary } from '../../core/run/bug-summary.ts';
+import type { Run } from '../../core/run/run.ts';
+import { formatBugAddress } from '../replay-command.ts';
 import { getExplanation } from './explain.ts';
-import { type ExplainedStep, type Explanation, noLead } from './explanation.ts';
+import { type ExplainedStep, type Explanation, type Lead, noLead } from './explanation.ts';
 import type { Records } from '../../diagnosis/scene.ts';
 import { listQuotedLines } from './text.ts';
 import { reproductionTitles } from './reproduction.ts';
@@ -23,7 +34,11 @@ export function renderLead(run: Records): Markup {
   const { link } = run.results.causes?.[0] ?? {};
   const linked =
     link && isLinked(link) ? [`The first violation occurred ${describeLink(link)}.`] : [];
-  const paragraphs = (lead.paragraphs.length > 0 ? lead.paragraphs : linked).map(
+  return renderLeadParts(lead.paragraphs.length > 0 ? lead : { ...lead, paragraphs: linked });
+}
+
+function renderLeadParts(lead: Lead): Markup {
+  const paragraphs = lead.paragraphs.map(
     (text, at) => markup`<p class="value${at > 0 && ' small faint'}">${clip(text, 1000)}</p>`,
   );
   const stacks = lead.stacks.map(
@@ -58,8 +73,35 @@ ${shrink !== null && markup`<p>To find out which faults are necessary:</p>${rend
 ${others}</section>`;
 }
 
-/** Renders a story without its picture, for the page of a campaign. */
-export function renderStory({ steps, notes, reproduction }: Explanation): Markup {
+/** Renders the stories of the bugs that the verdict does not quote. Null if there are none. */
+export function renderOtherBugSection(run: Run): Markup | null {
+  const stories = (getExplanation(run)?.otherBugs ?? []).map((story) => {
+    const { bugNumber, headline, lead = noLead, reproduction } = story;
+    const command = `dtest replay ${formatBugAddress(run.path, bugNumber)}`;
+    return markup`<article id="bug-${bugNumber}">
+<h3>${renderValue(headline, 1000)}</h3>
+${reproduction === undefined && renderLeadParts(lead)}${renderStory(story)}${renderCommandLine(command)}</article>`;
+  });
+  return stories.length === 0 ? null : renderSection('other-bugs', 'Other bugs', stories);
+}
+
+/** Renders the story of one bug of a run for the page of a campaign. Undefined if the run has none for it. */
+export function renderBugStory(
+  explanation: Explanation,
+  { example, calls }: BugSummary,
+): Markup | undefined {
+  const { bugNumber = 1 } = example ?? {};
+  const other = explanation.otherBugs?.find((each) => each.bugNumber === bugNumber);
+  const story = other ?? (bugNumber === 1 ? explanation : undefined);
+  if (story === undefined) return undefined;
+  // The facts of a bug have the stacks of its calls, but not those of a data race.
+  const { lead = noLead, reproduction } = story;
+  const stacks = calls === undefined && reproduction === undefined ? lead.stacks : [];
+  return markup`${renderLeadParts({ paragraphs: [], stacks })}${renderStory(story)}`;
+}
+
+/** Renders a story without its picture. */
+function renderStory({ steps, notes, reproduction }: Explanation): Markup {
   return markup`${reproduction && renderReproduction(reproduction)}${renderSteps(steps)}${renderNotes(notes)}`;
 }
 

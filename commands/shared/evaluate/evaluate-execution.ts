@@ -1,5 +1,5 @@
 import type { NodeLog } from '../../../checkers/log-patterns.ts';
-import type { Plan, Results } from '../../../core/run/run.ts';
+import type { Plan, Results, Run } from '../../../core/run/run.ts';
 import type { CheckContext, Checker } from '../../../core/verdict/checker.ts';
 import type { Obligation } from '../../../core/verdict/obligations.ts';
 import type { Execution } from '../../../runner/execution.ts';
@@ -27,6 +27,8 @@ interface EvaluationContext extends Pick<CheckContext, 'signal' | 'threads'>, Ju
   readonly readLogs: () => Iterable<NodeLog>;
   /** Whether they come from the run's directory. */
   readonly areLogsSaved: boolean;
+  /** Those of a saved run, which name the bug that a replay follows. */
+  readonly facts?: Run['facts'] | undefined;
 }
 
 /** Computes the verdict of an execution and the causes of its violations, whether it was saved or not. */
@@ -38,6 +40,7 @@ export async function evaluateExecution(
     checker,
     readLogs,
     areLogsSaved,
+    facts,
     onSuspicion,
     onRepetition,
     ...context
@@ -70,5 +73,5 @@ export async function evaluateExecution(
     nemeses: new Map(Object.entries(getNemeses(system))),
     hasNoLeader: system.traits?.hasNoLeader,
   });
-  return addCauses(results, execution, { plan, system, logs: readLogs(), areLogsSaved });
+  return addCauses(results, execution, { plan, system, logs: readLogs(), areLogsSaved, facts });
 }

@@ -4,7 +4,7 @@ import { defaultOf } from '../../../core/options/settings.ts';
 import type { System } from '../../../core/system/system.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
 import { nemeses } from '../../../nemesis/index.ts';
-import { explain } from '../../../reports/explanation/explain.ts';
+import { explainBugs } from '../../../reports/explanation/bug-stories.ts';
 import type { Explanation } from '../../../reports/explanation/explanation.ts';
 import { createScene } from '../../../diagnosis/scene.ts';
 import { historyFile } from '../../../results/run-directory.ts';
@@ -40,15 +40,16 @@ export async function explainRun(
     nemeses: new Map(Object.entries(parts === null ? nemeses : getNemeses(parts.system))),
     settings: parts === null ? [] : listChangedSettings(run, parts.system),
   };
-  if (!isProtocol) return explain({ ...records, logs: [...readNodeLogs(join(path, historyFile))] });
-  if (parts === null) return explain(records);
+  if (!isProtocol)
+    return explainBugs({ ...records, logs: [...readNodeLogs(join(path, historyFile))] });
+  if (parts === null) return explainBugs(records);
   const trace = (await record())?.trace;
   const { invariants = [], behaviorInvariants = [] } = parts.system.simulation ?? {};
   const { violation } = scene;
   const rule = [...invariants, ...behaviorInvariants].find(
     ({ name }) => violation.kind === 'invariant' && name === violation.brokenInvariant.invariant,
   );
-  return explain({ ...records, ...(trace && { trace }), ...(rule && { rule: rule.summary }) });
+  return explainBugs({ ...records, ...(trace && { trace }), ...(rule && { rule: rule.summary }) });
 }
 
 /** The settings that differ from their defaults. A planted bug is reported separately. */

@@ -67,7 +67,7 @@ export interface RunRequest extends TestRequest, Pick<JudgeListener, 'onSuspicio
   /** What the user has asked for, beyond what every run owes. Default: nothing. */
   readonly asked?: readonly Obligation[];
   /** Further metadata for `test.json`, such as the run that this one replays. */
-  readonly facts?: Readonly<Record<string, Json>>;
+  readonly facts?: Readonly<Record<string, Json>> | undefined;
   /** Whether a run with these results gets its reports. Default: every run does. */
   readonly needsReports?: (results: Results) => boolean;
   /** Called with what the run has recorded, before it is checked. */
@@ -225,8 +225,8 @@ export async function recordRun(
     // Ctrl-C during the workload asks for a verdict on the partial history; only a second one cancels
     // the check.
     const signal = recorded.cutShort === null ? listener.signal : undefined;
-    const { asked = [] } = request;
-    const context = { directory, parts, asked, ...followJudge(request, listener) };
+    const { asked = [], facts } = request;
+    const context = { directory, parts, asked, facts, ...followJudge(request, listener) };
     return checkRun(plan, recorded, { ...context, ...(signal && { signal }) });
   };
   const { execution, results: checked } = await evaluateDespiteError(
@@ -383,7 +383,10 @@ export async function checkRun(
     ...context
   }: Pick<CheckContext, 'signal'> &
     JudgeListener &
-    Pick<RunRequest, 'asked'> & { readonly directory: RunDirectory; readonly parts?: Parts },
+    Pick<RunRequest, 'asked' | 'facts'> & {
+      readonly directory: RunDirectory;
+      readonly parts?: Parts;
+    },
 ): Promise<Results> {
   const found = parts ?? (await loadParts(plan));
   const results = await evaluateExecution(plan, execution, {

@@ -8,8 +8,7 @@
 // needs, the story has that one, and leaves out those that were merely active near the violation.
 import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import type { FaultSpan } from '../../../core/faults/fault-spans.ts';
-import type { BugIdentity } from '../../../core/verdict/bug.ts';
-import { identifyCause, isSameBug } from '../../../diagnosis/bugs/identity.ts';
+import { findFollowedCause } from '../../../diagnosis/bugs/lead-with.ts';
 import {
   type FaultAct,
   type FaultExperiment,
@@ -18,7 +17,6 @@ import {
   isLinked,
   listLinkedFaults,
 } from '../../../core/verdict/cause.ts';
-import { isObject } from '../../../core/json.ts';
 import type { Scene } from '../../../diagnosis/scene.ts';
 import { linkFaults, linkNearFaults, listLastRestarts } from './fault-links.ts';
 import {
@@ -140,9 +138,7 @@ function findFollowed(
   all: readonly LinkedViolation[],
   { facts, results }: Scene,
 ): LinkedViolation | undefined {
-  if (!isObject(facts?.followedBug)) return undefined;
-  const followed = { identity: facts.followedBug as unknown as BugIdentity };
-  const cause = results.causes?.find((each) => isSameBug(followed, identifyCause(each)));
+  const cause = findFollowedCause(results, facts);
   return cause && all.find((each) => isCauseOf(cause, each));
 }
 
