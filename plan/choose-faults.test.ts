@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
 import { getBundledSystem } from './registry/find-system.ts';
 import { type PlanChoices, planBundled } from '../commands/testing/plans.ts';
+import { leader } from '../workloads/leader.ts';
 import { formatRunCommand } from './command-line.ts';
+import { defaultRunOptions } from './options.ts';
+import { createPlan } from './plan.ts';
 
 const planned = (choices: PlanChoices) => planBundled(choices, 'local');
 
@@ -56,4 +59,20 @@ it('--nemesis all includes restart only if the system survives a restart of all 
   expect(listKinds('raft', 'all')).toContain('restart');
   expect(listKinds('galera', 'all')).not.toContain('restart');
   expect(listKinds('galera', 'all,restart')).toContain('restart');
+});
+
+it('each seed of a swarm has a fault that is added to all, beside its own choice of the others', () => {
+  const listKinds = (nemesis: string, seed: number) =>
+    planBundled({ nemesis, seed, swarm: 'on' }).nemesis.map((name) => name.split(':')[0]);
+  for (let seed = 1; seed <= 10; seed++) {
+    const expected = new Set([...listKinds('all,-pause', seed), 'wipe']);
+    expect(new Set(listKinds('all,wipe,-pause', seed))).toEqual(expected);
+  }
+});
+
+it('the workload leader has a client for each node by default', () => {
+  const raft = getBundledSystem('raft');
+  const system = { ...raft, driver: { ...raft.driver, operations: ['leader'] } };
+  const plan = createPlan({ workload: leader, system }, 'sim', { ...defaultRunOptions, nodes: 13 });
+  expect(plan.concurrency).toBe(13);
 });

@@ -24,10 +24,12 @@ import {
   chooseNemeses,
   formatNemesisChoice,
   findViolatedAssumption,
+  hasAllFaults,
   isAllFaults,
   listNamedVariants,
   mergeChoices,
   namesFault,
+  parseAroundAll,
   parseNemesis,
 } from './nemesis-choice.ts';
 import type { RunChoices } from './options.ts';
@@ -159,8 +161,8 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
   }
   const named = chooseNemeses(nemesis, scope);
   const kinds =
-    swarm !== null && isAllFaults(nemesis)
-      ? addClaimedFault(drawFaults(named, nemesis ?? '', swarm, scope), named, context)
+    swarm !== null && hasAllFaults(nemesis)
+      ? drawFaults(nemesis ?? '', swarm, scope, context)
       : named;
   if (kinds.length > 0) assertMajorityRemains(scope);
   return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, context)) };
@@ -196,15 +198,18 @@ function draftByPlanner(
   return { nemesis: nameFaults(kinds, scope), faults: planner.planFaults(kinds, context) };
 }
 
-/** A swarm may add variants that a fault's name does not select, and the user may have left those out. */
+/** Draws some faults of `all`. Every seed owes those that the user has named besides. */
 function drawFaults(
-  all: readonly NemesisChoice[],
   text: string,
   swarm: Swarm,
-  { known }: NemesisScope,
+  scope: NemesisScope,
+  context: FaultPlanContext,
 ): readonly NemesisChoice[] {
-  const drawn = removeExcludedFaults(swarm.faults(all), text, known);
-  return drawn.length > 0 ? drawn : all;
+  const { all, added } = parseAroundAll(text, scope);
+  // A swarm may add variants that a fault's name does not select, and the user may have left those out.
+  const drawn = removeExcludedFaults(swarm.faults(all), text, scope.known);
+  const chosen = addClaimedFault(drawn.length > 0 ? drawn : all, all, context);
+  return added.length === 0 ? chosen : mergeChoices([...chosen, ...added]);
 }
 
 /** No profile of a swarm aims at the faults of `mustSurvive`, so every second seed gets one of them, in turn. */

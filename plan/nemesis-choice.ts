@@ -107,9 +107,29 @@ export function parseNemesis(text: string, scope: NemesisScope): NemesisChoice[]
   );
 }
 
+/** Whether `--nemesis` has `all`, whatever it adds or leaves out. */
+export function hasAllFaults(text: string | undefined): boolean {
+  return splitFaults(text ?? '').includes('all');
+}
+
 /** Whether `--nemesis` is `all`, apart from the faults that it leaves out. */
 export function isAllFaults(text: string | undefined): boolean {
   return splitFaults(text ?? '').join() === 'all';
+}
+
+/** Parses the faults of `--nemesis` that `all` selects, and those that it names besides. */
+export function parseAroundAll(
+  text: string,
+  scope: NemesisScope,
+): Readonly<Record<'all' | 'added', NemesisChoice[]>> {
+  const parse = (names: readonly string[]): NemesisChoice[] =>
+    removeExcludedFaults(
+      mergeChoices(names.map((name) => parseFault(name, scope))),
+      text,
+      scope.known,
+    );
+  const added = splitFaults(text).filter((name) => name !== 'all');
+  return { all: parse(listAllFaults(scope)), added: parse(added) };
 }
 
 /** Whether `--nemesis` names this fault itself, as `KIND` or `KIND:VARIANT`, and not only through a group such as `all`. */

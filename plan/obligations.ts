@@ -17,7 +17,7 @@ import { faultAliases } from '../nemesis/catalog.ts';
 import { isAvailableIn } from '../core/faults/mechanisms.ts';
 import { getProcedure } from '../runner/procedure.ts';
 import { getNemeses } from './registry/parts.ts';
-import { isAllFaults, namesFault } from './nemesis-choice.ts';
+import { hasAllFaults, namesFault } from './nemesis-choice.ts';
 import type { ResolvedTest } from './resolve-test.ts';
 import { listNamedSizes } from './value-sizes.ts';
 import { removeExcludedFaults } from './excluded-faults.ts';
@@ -102,7 +102,7 @@ function listFaults({ parts, choices }: ResolvedTest, plan: Plan): Obligation[] 
 function listClaimedFaults({ parts, choices }: ResolvedTest, { world }: Plan): Obligation[] {
   const { nemesis = 'default', schedule } = choices;
   const isChosen =
-    schedule !== undefined || !(nemesis.trim() === 'default' || isAllFaults(nemesis));
+    schedule !== undefined || !(nemesis.trim() === 'default' || hasAllFaults(nemesis));
   if (isChosen || getProcedure(parts.workload).planner !== undefined) return [];
   const known = getNemeses(parts.system);
   const claimed = (parts.system.traits?.mustSurvive ?? []).flatMap((kind) => {

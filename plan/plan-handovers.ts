@@ -14,7 +14,7 @@ import type { Workload } from '../core/workload/workload.ts';
 import { ambush } from '../nemesis/ambush.ts';
 import { getNemeses } from './registry/parts.ts';
 import { removeExcludedFaults } from './excluded-faults.ts';
-import { isAllFaults } from './nemesis-choice.ts';
+import { hasAllFaults } from './nemesis-choice.ts';
 
 /** A read of a node that is cut off may take its whole timeout, and the next one must not wait for it. */
 export const echoClientsPerNode = 3;
@@ -25,7 +25,7 @@ const maxQuickDelayMs = 5;
 /** Whether this value of `--nemesis` includes handovers, and the system has a quorum that can spare a node. */
 export function hasDefaultHandovers(system: System, nodes: number, nemesis: string): boolean {
   const quorums = listFailoverRoles({ nodes, roles: system.traits?.roles });
-  if (!isAllFaults(nemesis) || quorums.every((role) => countMinority(role) === 0)) return false;
+  if (!hasAllFaults(nemesis) || quorums.every((role) => countMinority(role) === 0)) return false;
   const choice = { nemesis: ambush, variants: [handoverVariant] };
   return removeExcludedFaults([choice], nemesis, getNemeses(system)).length > 0;
 }

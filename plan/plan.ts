@@ -115,7 +115,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       options,
       pace?.isWide ? pace.load : getDefaultLoad(planNodes(system, world)),
       system,
-      system.driver.dialect === 'maelstrom' ? nodes : 1,
+      system.driver.dialect === 'maelstrom' || workload.asksEveryNode === true ? nodes : 1,
     ),
     timeMs,
     ops: chooseOps(options, pace),
@@ -216,7 +216,7 @@ function chooseSize(system: System, swarm: Swarm | null): number {
   return (isFree ? swarm?.nodes : undefined) ?? getDefaultNodes(system);
 }
 
-/** Maelstrom's workloads check what each node shows, so by default every node needs a client. */
+/** If a workload checks what each node shows, as Maelstrom's do, every node needs a client by default. */
 function planLoad(
   options: Choices,
   { concurrency, rate, keys, readRatio }: Load,

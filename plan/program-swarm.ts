@@ -12,7 +12,7 @@ import { isScripted } from '../core/faults/ambush.ts';
 import { handoverVariant } from '../core/faults/handover.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { System } from '../core/system/system.ts';
-import { isAllFaults, namesFault } from './nemesis-choice.ts';
+import { hasAllFaults, namesFault } from './nemesis-choice.ts';
 import { countClientNodes, echoClientsPerNode, hasDefaultHandovers } from './plan-handovers.ts';
 import { type SwarmProfile, anyOf, narrowProfile } from './swarm-profiles.ts';
 
@@ -67,7 +67,7 @@ export function listProfilesForProgram(
   const { nodes, nemesis = 'all', hasCostlyStarts = false } = options;
   const handovers = createHandoverProfile(system, options);
   if (namesFault(nemesis, 'ambush:handover')) return [handovers];
-  if (options.isSweep === true && options.hasNoDataFiles !== true && isAllFaults(nemesis))
+  if (options.isSweep === true && options.hasNoDataFiles !== true && hasAllFaults(nemesis))
     return [createSweepProfile(system, options)];
   const others = listOtherProfiles(system, options);
   // Such a node may be neither cut off nor restarted, and a stall acts only if it has several threads.

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../core/failure.ts';
 import { addPublicTexts } from '../core/secrets/mask.ts';
 import { findNewestDirectory, repairLatest } from './latest.ts';
@@ -69,11 +69,13 @@ export async function findResult(
 ): Promise<SavedLocation> {
   if (text === 'latest') await repairLatest(store, latestMarkers);
   const found = locateResult(store, text, kinds);
-  if (found !== undefined) return found;
-  if (text === 'latest') {
+  if (text === 'latest' && (found === undefined || kinds.includes('exploration'))) {
     const exploration = await findNewestDirectory(store, [resultKinds.exploration.marker]);
-    if (exploration !== undefined) return findResult(store, exploration, kinds);
+    // Directories are named by their times.
+    if (exploration !== undefined && basename(exploration) > basename(found?.path ?? ''))
+      return findResult(store, exploration, kinds);
   }
+  if (found !== undefined) return found;
   const expected = formatChoices(kinds.map((kind) => resultKinds[kind].noun));
   rejectOtherKind(store, text, expected);
   const markers = formatChoices(kinds.map((kind) => resultKinds[kind].marker));

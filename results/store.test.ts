@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import {
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readFileSync,
   readdirSync,
@@ -153,6 +154,22 @@ it('text chunks never split a character', () => {
   const text = 'ä€😀'.repeat(50_000);
   writeFileSync(path, text);
   expect([...textChunks(path)].join('')).toBe(text);
+});
+
+it('latest names an exploration if it is the newest result that a command opens', async () => {
+  const store = join(directory, 'explored');
+  const save = (name: string, file: string): string => {
+    mkdirSync(join(store, name), { recursive: true });
+    writeFileSync(join(store, name, file), '{}');
+    return realpathSync(join(store, name));
+  };
+  const run = save('rw-kv/2027-01-02T00-00-00.000', 'test.json');
+  await pointLatestAt(store, run);
+  save('explore-shop/2027-01-01T00-00-00.000', 'exploration.json');
+  expect((await findResult(store, 'latest', ['run', 'exploration'])).path).toBe(run);
+  const newer = save('explore-shop/2027-01-03T00-00-00.000', 'exploration.json');
+  expect((await findResult(store, 'latest', ['run', 'exploration'])).path).toBe(newer);
+  expect((await findResult(store, 'latest', ['run'])).path).toBe(run);
 });
 
 async function findRunDirectory(store: string, text: string) {

@@ -11,6 +11,7 @@ export const leader: Workload = {
   summary: 'leader election: no term has two leaders, and only one remains after the faults',
   operations: ['leader'],
   reads: ['leader'],
+  asksEveryNode: true,
   generator: () => withDefaultRateLimit(endless(() => query)),
   finalReads: () => [{ op: query, key: 'leader', written: 'ok' }],
   ...checkedBy('leader-election'),

@@ -50,6 +50,8 @@ export interface Workload {
    * must stay numbers, as amounts must.
    */
   readonly values?: 'registers' | 'entries' | 'items' | 'elements';
+  /** @internal Whether it checks what each node shows, so that every node gets a client by default. Default: false. */
+  readonly asksEveryNode?: boolean;
   /** A campaign adds the workloads with a higher priority first, so give it to those that check more. Default: 0. */
   readonly priority?: number;
   /** @internal Its operations may mean something else to a client, so a campaign tries it even if another workload has them. */
@@ -193,6 +195,7 @@ export interface WorkloadDefinition extends Partial<
     | 'checker'
     | 'checkerSpec'
     | 'dialect'
+    | 'asksEveryNode'
     | 'hasCustomOperations'
     | 'hasCustomGenerator'
     | 'hasCustomChecker'

@@ -1,7 +1,7 @@
 // A known approximate bug covers every failure with its symptom in a run that had what it needs. Half of a
 // campaign's seeds therefore leave out something that it needs, so that any failure there is new.
 import { NoFaultsLeftError } from '../../../plan/excluded-faults.ts';
-import { isAllFaults } from '../../../plan/nemesis-choice.ts';
+import { hasAllFaults } from '../../../plan/nemesis-choice.ts';
 import { listFaultsOfClasses } from '../../../plan/leave-out-classes.ts';
 import type { FaultClass } from '../../../core/faults/fault-class.ts';
 import { rngOf } from '../../../core/math/rng.ts';
@@ -46,7 +46,7 @@ export function planWithout(
   planWith: (nemesis: string | undefined) => Plan,
 ): Plan {
   // With `all`, the seed chooses its kind of run among the faults that remain.
-  const chosen = isAllFaults(nemesis) ? [nemesis] : planWith(nemesis).nemesis;
+  const chosen = hasAllFaults(nemesis) ? [nemesis] : planWith(nemesis).nemesis;
   const exclusions = listFaultsOfClasses(system, classes).map((fault) => `-${fault}`);
   try {
     return planWith([...chosen, ...exclusions].join(','));
