@@ -1,21 +1,19 @@
 import { shellQuote } from '../core/host/shell-quote.ts';
 import type { Run } from '../core/run/run.ts';
-import { findLeadingBugNumber } from '../diagnosis/bugs/lead-with.ts';
 
-/** Names one bug of a saved run for a command line. A run alone stands for its earliest bug. */
-export function formatBugAddress(path: string, bugNumber = 1): string {
-  return bugNumber === 1 ? shellQuote(path) : `${shellQuote(path)}#${bugNumber}`;
+/** Names one bug of a saved run for a command line. A run alone stands for the bug of its verdict. */
+export function formatBugAddress(path: string, bugNumber = 1, leadingNumber = 1): string {
+  return bugNumber === leadingNumber ? shellQuote(path) : `${shellQuote(path)}#${bugNumber}`;
 }
 
-type Repeatable = Pick<Run, 'path' | 'results' | 'command' | 'facts'>;
+type Repeatable = Pick<Run, 'path' | 'results' | 'command'>;
 
 /**
  * Returns the command that a reader of a failure needs first. Unlike the command of a seed, it does not
  * mistake another run for a fix. Returns null if the run did not fail, or if that is its own command.
  */
-export function formatReplayCommand(run: Repeatable): string | null {
-  const { path, results, command } = run;
-  const replay = `dtest replay ${formatBugAddress(path, findLeadingBugNumber(run))}`;
+export function formatReplayCommand({ path, results, command }: Repeatable): string | null {
+  const replay = `dtest replay ${formatBugAddress(path)}`;
   return results.valid === 'invalid' && replay !== command ? replay : null;
 }
 

@@ -8,8 +8,6 @@ import type { BugSummary } from '../../core/run/bug-summary.ts';
 import type { CampaignSummary } from '../../core/run/campaign-summary.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import type { Results } from '../../core/run/run.ts';
-import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { unescaped } from '../../reports/testing/tags.ts';
 import { isArm64 } from '../../worlds/simulator/linux/abi.ts';
 
@@ -119,9 +117,9 @@ describe.skipIf(!isLinux() || isArm64 || !isInstalled('go'))('a campaign of a Go
     const again = join(path, 'report.html');
     expect([reason, find(again, headline)]).toEqual([second!.reason, second!.reason]);
     expect(find(again, steps('verdict'))).toBe(find(page, steps('bug-2')));
-    const [, number = 1] = find(again, /id="replay-command"[^>]*>(.*?)<\//su).split('#');
-    const results = JSON.parse(readFileSync(resolve(cwd, path, 'results.json'), 'utf8')) as Results;
-    expect(listBugs(results)[Number(number) - 1]?.summary).toBe(second!.reason);
+    expect(JSON.parse((await run('replay', 'latest', '--json')).stdout)).toMatchObject({
+      runs: [{ reason: second!.reason }],
+    });
   });
 
   it('tests a fixed race only with the detector', async () => {

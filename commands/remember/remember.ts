@@ -51,7 +51,13 @@ import {
   readProjectBugs,
 } from '../shared/bugs/project-bugs.ts';
 import { formatConfirmCommand } from '../shared/bugs/replay-arguments.ts';
-import { addLogLines, findScope, parseBugAddress, selectBug } from '../shared/bugs/saved-bug.ts';
+import {
+  addLogLines,
+  findScope,
+  getLeadingBugNumber,
+  parseBugAddress,
+  selectBug,
+} from '../shared/bugs/saved-bug.ts';
 import { isSamePlan } from '../shared/bugs/seed-plan.ts';
 
 /** The options of `remember`: the flags of `dtest remember` in camel case, and progress callbacks. */
@@ -310,10 +316,11 @@ function listLookalikes(own: BugFile, files: readonly BugFile[], bug: RunBug): s
     .map(({ path }) => `a fixed bug has the same symptom, and keeps its test: ${path}`);
 }
 
-function listOtherBugs({ results, directory }: SavedRun, bug: RunBug): string[] {
+function listOtherBugs(saved: SavedRun, bug: RunBug): string[] {
+  const { results, directory } = saved;
   return (results === undefined ? [] : listBugsAndDoubts(results)).flatMap((other, at) =>
     isSameBug(other, bug)
       ? []
-      : `the run also shows another bug (${other.title}), which is ${formatBugAddress(directory.path, at + 1)}`,
+      : `the run also shows another bug (${other.title}), which is ${formatBugAddress(directory.path, at + 1, getLeadingBugNumber(saved))}`,
   );
 }

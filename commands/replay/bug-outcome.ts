@@ -9,6 +9,7 @@ import {
 } from '../../diagnosis/bugs/attempts.ts';
 import type { Bug } from '../../core/verdict/bug.ts';
 import { formatIdentity } from '../../diagnosis/bugs/identity.ts';
+import { findLeadingBugNumber } from '../../diagnosis/bugs/lead-with.ts';
 import { explainUndecided, isCertain, isKnown } from '../../diagnosis/bugs/matching.ts';
 import { type RunBug, listBugs, listBugsAndDoubts } from '../../diagnosis/bugs/run-bugs.ts';
 import { formatBugAddress } from '../../reports/replay-command.ts';
@@ -81,11 +82,12 @@ export function describeBugs(
   isAnotherRun: boolean,
 ): { readonly reason: string | undefined; readonly notes: readonly string[] } {
   const bug = summarizeBug(followed, runs);
-  const notes = bug.others.map(({ title, path, bugNumber, isKnown: isListed }) =>
-    isListed
-      ? `also seen, but known: ${title}`
-      : `another bug: ${title}; follow it with dtest replay ${formatBugAddress(path, bugNumber)}`,
-  );
+  const notes = bug.others.map(({ title, path, bugNumber, isKnown: isListed }) => {
+    if (isListed) return `also seen, but known: ${title}`;
+    const { run } = runs.find((each) => each.path === path) as RunResult;
+    const address = formatBugAddress(path, bugNumber, findLeadingBugNumber(run));
+    return `another bug: ${title}; follow it with dtest replay ${address}`;
+  });
   const reason = describeOutcome(followed, bug);
   // Without an edit, the same seed is the same failure. After one, the symptom is all that is known.
   const isUnsure = reason === undefined && bug.isApproximate === true && isAnotherRun;

@@ -4,7 +4,7 @@ import { validateOptions } from '../../plan/options/accept.ts';
 import type { Given } from '../../core/options/option.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type HistoryFileOptions, rejectHistoryFileOptions } from '../check/settings.ts';
-import { parseBugAddress, selectBug } from '../shared/bugs/saved-bug.ts';
+import { getLeadingBugNumber, parseBugAddress, selectBug } from '../shared/bugs/saved-bug.ts';
 import { isHistoryFile } from '../shared/runs/history-file.ts';
 import { openRun } from '../shared/runs/open-run.ts';
 import type { ProgressOptions } from '../../plan/options/progress-options.ts';
@@ -68,9 +68,10 @@ async function openFailed(run: string, store: string): Promise<FailedRun> {
       `expected a run that failed, got one that is ${results.valid}: there is nothing to shrink in ${directory.path}`,
     );
   }
-  if ((bugNumber ?? 1) === 1) {
+  const leadingNumber = getLeadingBugNumber(saved);
+  if ((bugNumber ?? leadingNumber) === leadingNumber) {
     const signature = getFailureSignature(results.verdict) ?? bug.identity.failure;
-    return { ...saved, results, bug, bugNumber: 1, signature };
+    return { ...saved, results, bug, bugNumber: leadingNumber, signature };
   }
   if (!worldTraits[saved.test.plan.world].isDeterministic) {
     throw new UsageError(

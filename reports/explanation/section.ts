@@ -19,6 +19,7 @@ import {
 } from '../page/elements.ts';
 import type { BugSummary } from '../../core/run/bug-summary.ts';
 import type { Run } from '../../core/run/run.ts';
+import { findLeadingBugNumber } from '../../diagnosis/bugs/lead-with.ts';
 import { formatBugAddress } from '../replay-command.ts';
 import { getExplanation } from './explain.ts';
 import { type ExplainedStep, type Explanation, type Lead, noLead } from './explanation.ts';
@@ -77,7 +78,7 @@ ${others}</section>`;
 export function renderOtherBugSection(run: Run): Markup | null {
   const stories = (getExplanation(run)?.otherBugs ?? []).map((story) => {
     const { bugNumber, headline, lead = noLead, reproduction } = story;
-    const command = `dtest replay ${formatBugAddress(run.path, bugNumber)}`;
+    const command = `dtest replay ${formatBugAddress(run.path, bugNumber, findLeadingBugNumber(run))}`;
     return markup`<article id="bug-${bugNumber}">
 <h3>${renderValue(headline, 1000)}</h3>
 ${reproduction === undefined && renderLeadParts(lead)}${renderStory(story)}${renderCommandLine(command)}</article>`;

@@ -12,6 +12,7 @@ import { readNodeLogs } from '../../../histories/check/run-logs.ts';
 import { historyFile } from '../../../results/run-directory.ts';
 import { readLabelNs } from '../../../runner/logs/line-times.ts';
 import { listRunArguments } from '../../../plan/command-line.ts';
+import { findLeadingBugNumber } from '../../../diagnosis/bugs/lead-with.ts';
 import type { SavedRun } from '../runs/open-run.ts';
 import type { BugRates } from './campaign-rates.ts';
 import { type BugScope, listLogLines } from './project-bugs.ts';
@@ -20,7 +21,7 @@ import { type SeedPlan, listChangedSettings, toPlanFlags } from './seed-plan.ts'
 /** An argument such as `store/…#2`, which names the second bug of a run. */
 export interface BugAddress {
   readonly run: string;
-  /** Counts from 1. Default: the earliest bug. */
+  /** Counts from 1. Default: the bug of the verdict, which is the earliest unless a replay has followed another. */
   readonly bugNumber?: number | undefined;
 }
 
@@ -30,6 +31,10 @@ export function parseBugAddress(store: string, text: string): BugAddress {
   return run === undefined || isPath ? { run: text } : { run, bugNumber: Number(digits) };
 }
 
+export function getLeadingBugNumber({ results, test: { facts } }: SavedRun): number {
+  return results === undefined ? 1 : findLeadingBugNumber({ results, facts });
+}
+
 /** Returns undefined if the run did not fail. Throws `UsageError` if it has no bug of that number. */
 export function selectBug(
   saved: SavedRun,
@@ -37,7 +42,7 @@ export function selectBug(
   list = listBugs,
 ): RunBug | undefined {
   const bugs = saved.results === undefined ? [] : list(saved.results);
-  const bug = bugs[(bugNumber ?? 1) - 1];
+  const bug = bugs[(bugNumber ?? getLeadingBugNumber(saved)) - 1];
   if (bug !== undefined || bugNumber === undefined) return bug;
   throw new UsageError(
     `expected a bug #${bugNumber} in ${saved.directory.path}, but that run shows ${plural(bugs.length, 'bug')}; leave out the number`,
