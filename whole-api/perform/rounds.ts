@@ -91,6 +91,7 @@ export class Rounds {
     const rounds = faults.length > 0 ? faults : [undefined];
     for (const [at, each] of rounds.entries()) {
       if (this.#run.earlyStop.signal.aborted) return;
+      this.#run.meter.say(`round ${at + 1} of ${rounds.length}`);
       if (each !== undefined && isCrash(each)) await this.#crash(each);
       else await this.#compare(each, at === rounds.length - 1);
     }

@@ -2,14 +2,12 @@ import { expect, it } from 'vitest';
 import { countRequests, drawPriority } from './budget.ts';
 
 it.for([
-  ['sim', 30_000, 0, 1000],
-  ['sim', 320_000, 0, 10_000],
-  ['local', 30_000, 0, 4000],
-  ['local', 1000, 0, 1000],
-  ['local', 30_000, 300, 300],
-] as const)('a run in the world %s of %i ms with --ops %i races %i requests', (row) => {
-  const [world, timeMs, ops, expected] = row;
-  expect(countRequests({ world, timeMs, ops })).toBe(expected);
+  [30_000, 0, 1000],
+  [320_000, 0, 10_000],
+  [1000, 0, 1000],
+  [30_000, 300, 300],
+] as const)('a run of %i ms with --ops %i races %i requests', ([timeMs, ops, expected]) => {
+  expect(countRequests({ timeMs, ops })).toBe(expected);
 });
 
 it('seeds that each race 10 of 40 kinds share them, and favor a low rank', () => {

@@ -1,21 +1,18 @@
 // How much a run races, and which pairs it begins with. Neither depends on the speed of a service or of a machine.
-import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { roundMs } from '../observations/transcript.ts';
 import type { Candidate } from './pairs.ts';
 
-/** A pair takes about 100 requests. Simulated seeds come in campaigns, which share the pairs between them. */
-const requestsPerRound = { virtual: 250, real: 1000 };
+/**
+ * A pair takes about 100 requests, and the seeds of a campaign share the pairs. A service that hashes a password
+ * for each request answers five in a second, so more would delay its first verdict by many minutes.
+ */
+const requestsPerRound = 250;
 const minRequests = 1000;
 
-export function countRequests({
-  world,
-  timeMs,
-  ops,
-}: Pick<Plan, 'world' | 'timeMs' | 'ops'>): number {
-  const perRound = requestsPerRound[worldTraits[world].hasVirtualTime ? 'virtual' : 'real'];
-  const ofTime = Math.max(minRequests, perRound * Math.round(timeMs / roundMs));
+export function countRequests({ timeMs, ops }: Pick<Plan, 'timeMs' | 'ops'>): number {
+  const ofTime = Math.max(minRequests, requestsPerRound * Math.round(timeMs / roundMs));
   return ops === 0 ? ofTime : Math.min(ops, ofTime);
 }
 

@@ -109,6 +109,8 @@ export class Search {
   async #tryCandidate(candidate: Candidate): Promise<void> {
     const { kind, operations } = candidate;
     const races = candidate.listRaces();
+    const { run, requestCount } = this.#client;
+    run.meter.say(`races, ${Math.floor((100 * requestCount) / this.#maxRequests)} % done`);
     for (const race of races) {
       const contest = new Contest(this.#client, race);
       try {
