@@ -300,6 +300,8 @@ describe('a history that admits several culprits', () => {
   it.each([
     ['duplicate', 'n1 read 2; n1 read 1'],
     ['not linearizable', 'n1 read 2; n2 read 1'],
+    ['not linearizable', 'n3>n1 read 2; n3>n2 read 1'],
+    ['duplicate', 'n2>n1 read 2; n3>n1 read 1'],
     ['stale read', 'n2 read 1; n2 read 2'],
   ])('is "%s" if an overwritten indeterminate write is followed by %s', async (anomaly, reads) => {
     const { failures } = await check(

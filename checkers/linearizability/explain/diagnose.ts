@@ -1,7 +1,7 @@
 import type { AnomalyName } from '../../../core/verdict/anomaly.ts';
 import { describeFault, overlapsSpan } from '../../../core/faults/fault-spans.ts';
 import type { Json } from '../../../core/json.ts';
-import type { Operation } from '../../../core/history/history.ts';
+import { type Operation, findRespondingNode } from '../../../core/history/history.ts';
 import { hasUsableTimes } from '../../event-times.ts';
 import { defaultSettleMs, isPastDeadline } from '../../final-reads.ts';
 import type { Model } from '../../models/model.ts';
@@ -146,7 +146,7 @@ function mayLagExplainReturn(
   seen: readonly KeyOperation[],
 ): boolean {
   const isOnSameNode = (one: KeyOperation, other: KeyOperation): boolean =>
-    one.record.invoke.node === other.record.invoke.node;
+    findRespondingNode(one.record) === findRespondingNode(other.record);
   const precedes = (read: KeyOperation, next: KeyOperation): boolean =>
     read.isRead && isOnSameNode(read, next) && read.returnedAt < next.calledAt;
   if (culprit.isRead && !seen.some((newer) => precedes(newer, culprit))) return true;
