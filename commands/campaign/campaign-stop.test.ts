@@ -45,3 +45,19 @@ it.for([
   stop.consider({ ...createCrashDigest('Error'), outcome, combination: 0, seed: 1, wallMs });
   expect([stop.signal.aborted, stop.why().reachedTimeLimit]).toEqual([stops, stops]);
 });
+
+it.for([
+  [1, true],
+  [2, false],
+  [null, false],
+] as const)('with a limit of %s failures, one gives up other seeds: %s', ([failures, expected]) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  using timeLimit = new TimeLimit(Infinity);
+  const stop = createCampaignStop({ failures, timeLimit, hasExperiments: true });
+  stop.consider({ ...createCrashDigest('Error'), combination: 0, seed: 1, wallMs: 0 });
+  vi.advanceTimersByTime(29_000);
+  expect(stop.overdue.aborted).toBe(false);
+  vi.advanceTimersByTime(1000);
+  expect(stop.overdue.aborted).toBe(expected);
+});

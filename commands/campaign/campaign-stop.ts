@@ -25,6 +25,8 @@ export const completeEnding: Ending = { endedEarly: null, reachedTimeLimit: fals
  */
 export interface CampaignStop {
   readonly signal: AbortSignal;
+  /** Aborts a while after the limit of failures. The other seeds in progress are then given up. */
+  readonly overdue: AbortSignal;
   /** A run that `isKnown` shows only known bugs, and is no failure. */
   consider(line: ResultLine, isKnown?: boolean): void;
   /** Stops the campaign, for a reason that its summary gives. */
@@ -45,6 +47,9 @@ export interface StopOptions extends Pick<CampaignLimits, 'failures'> {
 /** The share of a time limit that is kept for the experiments, and at most for the runs in progress. */
 const reservedShare = 0.2;
 
+/** A gate that has failed should say so soon, and one further seed with its experiment can take minutes. */
+const maxLingerMs = 30_000;
+
 const timeLimitEnding: Ending = { endedEarly: 'the time limit ran out', reachedTimeLimit: true };
 
 /**
@@ -55,6 +60,7 @@ export function createCampaignStop(options: StopOptions): CampaignStop {
   const { failures, timeLimit, hasExperiments } = options;
   const stopped = new AbortController();
   const signal = AbortSignal.any([stopped.signal, timeLimit.signal]);
+  const overdue = new AbortController();
   const errors: unknown[] = [];
   let ending: Ending | undefined;
   const end = (endedEarly: string): void => endWith({ endedEarly, reachedTimeLimit: false });
@@ -73,13 +79,16 @@ export function createCampaignStop(options: StopOptions): CampaignStop {
   };
   return {
     signal,
+    overdue: overdue.signal,
     consider({ outcome, concernsSystemFile, wallMs }, isKnown = false) {
       hasConclusiveRun ||= outcome !== 'unknown';
       if (concernsSystemFile === true && !hasConclusiveRun)
         end('ended early, because the system file needs a correction');
       if (!isKnown && (outcome === 'invalid' || outcome === 'crashed')) failed++;
-      if (failures !== null && failed >= failures)
+      if (failures !== null && failed >= failures) {
         end(failures === 1 ? 'ended at the first failure' : `ended after ${failed} failures`);
+        setTimeout(() => overdue.abort(), maxLingerMs).unref();
+      }
       longestMs = Math.max(longestMs, wallMs);
       if (isTimeShort()) endWith(timeLimitEnding);
     },

@@ -144,7 +144,8 @@ export const campaignOptions = {
   failFast: {
     kind: 'switch',
     group: 'Execution',
-    description: 'Stop at the first failure that is not a known bug.',
+    description:
+      'Stop at the first failure that is not a known bug. Other simulations get 30 s to end. The search for its cause then takes about eight runs.',
     excludes: ['maxFailures'],
   },
   maxFailures: {

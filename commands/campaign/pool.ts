@@ -38,6 +38,8 @@ export interface SimulationJob {
 export interface SimulateAllOptions<Job> {
   /** On abort, no more runs are started. */
   readonly signal?: AbortSignal;
+  /** On abort, the simulations in progress are abandoned. */
+  readonly unwanted?: AbortSignal;
   /**
    * Called for each run in order of completion. `wallMs` is its wall-clock duration. If it returns a
    * promise, a local pool waits for that before it starts another run in its place.
@@ -98,9 +100,10 @@ export function createSimulatorPool(size: PoolSize, interrupted?: AbortSignal): 
   let longestMs = 0;
   return {
     countWorkers: executor.countWorkers,
-    simulateAll: (jobs, { signal, onResult, onUnconfirmed }) =>
+    simulateAll: (jobs, { signal, unwanted, onResult, onUnconfirmed }) =>
       runAll(executor, jobs, {
         stop: signal,
+        unwanted,
         onInterim: (job, digest) => onUnconfirmed?.(job, digest),
         async onResult(job, result) {
           if (result.kind === 'abandoned') {
@@ -242,7 +245,8 @@ function isSuspect({ valid, verdict, findings = [] }: Results): boolean {
 }
 
 function describeMissingReports(path: string): string {
-  return `the campaign ended before its reports were written; dtest report ${shellQuote(path)} writes them`;
+  const verb = existsSync(join(path, 'report.html')) ? 'updated' : 'written';
+  return `the campaign ended before its reports were ${verb}; dtest report ${shellQuote(path)} writes them`;
 }
 
 function toDigest(failure: TaskFailure): Digest {

@@ -247,7 +247,7 @@ async function runRemaining(
     const { addUnconfirmed: onUnconfirmed } = intake;
     const executors = { pool: localPool, stop, timeLimit, unwritten, onUnconfirmed };
     await testFixedBugs(request, executors, progress).catch(stop.fail);
-    const options = { signal: stop.signal, ...intake.listeners };
+    const options = { signal: stop.signal, unwanted: stop.overdue, ...intake.listeners };
     await pool.simulateAll(iterateJobs(request, done), options).catch(stop.fail);
     await intake.confirmations.finished().catch(stop.fail);
     if (saver.pending() > 0) onProgress?.({ phase: 'saving', pending: saver.pending() });

@@ -89,6 +89,26 @@ describe('the simulator pool', () => {
     expect(await pool.confirm!(smallPlan(1), createCrashDigest('Error'), target)).toBeUndefined();
   });
 
+  it('gives up a run that is no longer wanted, and still saves another', async () => {
+    using store = mkdtempDisposableSync(join(tmpdir(), 'dtest-unwanted-'));
+    const unwanted = new AbortController();
+    await using pool = createSimulatorPool(1);
+    const seen: SimulationJob[] = [];
+    const running = pool.simulateAll([{ plan: { ...smallPlan(1), timeMs: 1e9, ops: 0 } }], {
+      unwanted: unwanted.signal,
+      onResult: (job) => seen.push(job),
+    });
+    await setImmediate();
+    unwanted.abort();
+    await running;
+    expect(seen).toEqual([]);
+    const saved = await pool.save(smallPlan(1), { store: store.path, facts: {} });
+    expect(saved).toMatchObject({
+      path: expect.stringContaining(store.path) as string,
+      problems: [],
+    });
+  });
+
   it('suspects a hang if it gives up a run that has taken far longer than the others', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());

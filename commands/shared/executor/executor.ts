@@ -17,6 +17,8 @@ export interface Executor<Value> {
 export interface RunOptions<Value> {
   /** Receives what a run has found before it ends. If the run is abandoned, this is all that remains of it. */
   readonly onInterim?: ((value: Value) => void) | undefined;
+  /** When it aborts, a simulation is abandoned. A run on a cluster is not. */
+  readonly unwanted?: AbortSignal | undefined;
 }
 
 export interface ExecutorOptions {
@@ -50,7 +52,7 @@ export function describeTaskFailure(failure: TaskFailure): string {
   }
 }
 
-export interface RunAllOptions<Job, Value> {
+export interface RunAllOptions<Job, Value> extends Pick<RunOptions<Value>, 'unwanted'> {
   /** Once it has aborted, no further job begins. */
   readonly stop: AbortSignal | undefined;
   readonly onInterim: (job: Job, value: Value) => void;
@@ -65,11 +67,14 @@ export interface RunAllOptions<Job, Value> {
 export function runAll<Job extends { readonly plan: Plan }, Value>(
   executor: Executor<Value>,
   jobs: Iterable<Job>,
-  { stop, onInterim, onResult }: RunAllOptions<Job, Value>,
+  { stop, unwanted, onInterim, onResult }: RunAllOptions<Job, Value>,
 ): Promise<void> {
   const { maxWorkers: workers, waitForWorkers } = executor;
   return forEachConcurrent(jobs, { workers, waitForWorkers, signal: stop }, async (job, broken) => {
-    const result = await executor.run(job.plan, { onInterim: (value) => onInterim(job, value) });
+    const result = await executor.run(job.plan, {
+      unwanted,
+      onInterim: (value) => onInterim(job, value),
+    });
     await onResult(job, broken.aborted ? { ...result, kind: 'abandoned' } : result);
   });
 }

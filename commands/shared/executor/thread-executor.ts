@@ -112,10 +112,10 @@ export function createThreadExecutor<Table extends Tasks>(
   else interrupted?.addEventListener('abort', startGrace, { signal: expiry.signal });
   setMaxListeners(max + 1, expiry.signal);
   const call: ThreadExecutor<Table>['call'] = async (name, plan, input, options = {}) => {
-    const { budgetFactor = 1, onInterim } = options;
+    const { budgetFactor = 1, onInterim, unwanted } = options;
     const limits = {
       budgetMs: (budgetMs ?? getRunBudgetMs(plan)) * budgetFactor,
-      expired: expiry.signal,
+      expired: unwanted ? AbortSignal.any([expiry.signal, unwanted]) : expiry.signal,
       onInterim,
     };
     load.waiting++;
