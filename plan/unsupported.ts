@@ -25,7 +25,9 @@ export function listUnsupported(
     // Runs without any fault, or without a restart, already say so.
     const isOmitted =
       plan.nemesis.length > 0 && !plan.nemesis.some((name) => name.startsWith(fault));
-    return fault === 'partition' && isOmitted ? createUntried(fault, 'not requested') : [];
+    return fault === 'partition' && isOmitted
+      ? createUntried(fault, 'not among the faults that ran')
+      : [];
   });
   faults.push(...listUnaimedElections(plan, system));
   faults.push(...describeMissedPowerLoss(plan, system));

@@ -151,7 +151,7 @@ function describeUnclearOutcome({ plan, results, history }: Run): string {
   if (unclear === undefined || isExpected) return '';
   for (const event of history.events()) {
     if ('reason' in event && event.reason === 'unclear' && event.error !== undefined) {
-      return `${plural(unclear, 'error')} did not say whether the operation took effect, such as: ${shorten(event.error, 200)}`;
+      return `${plural(unclear, 'error')} had no certain meaning, such as: ${shorten(event.error, 200)}`;
     }
   }
   return '';

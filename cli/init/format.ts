@@ -43,6 +43,6 @@ export function formatWorkflowResult({ written, command, build, open }: Workflow
     ...(build.length === 0 ? [] : [`  guessed  the build: ${build.join('; ')}`]),
     ...open.map((each) => `  open     ${each}`),
     '',
-    'next  review these files, and commit them with the system file',
+    'next  review these files, and commit them with the system file and the files that install dtest',
   ].join('\n');
 }
