@@ -19,10 +19,11 @@ export interface RunComparison {
 
 /** Compares the first repetition with the saved run, if both should have the same history. */
 export function compareWithSaved(
-  { seeded, isChanged, hasFileChanged, saved }: ReplaySource,
+  { seeded, isChanged, hasFileChanged, triesOnlyRace, saved }: ReplaySource,
   first: RunResult,
 ): RunComparison | undefined {
-  if (!seeded || isChanged || !saved || !isFinished(saved) || first.interrupted) return undefined;
+  if (!seeded || isChanged || triesOnlyRace) return undefined;
+  if (!saved || !isFinished(saved) || first.interrupted) return undefined;
   const { isSame, note } = compareHistories(saved.directory.path, first.path);
   if (isSame) return { isSame, notes: [note] };
   const { facts } = saved.test;

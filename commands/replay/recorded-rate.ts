@@ -7,6 +7,7 @@ import {
   countPassesNeeded,
   countPassesToConfirm,
   isRecurrence,
+  minPasses,
   sumRecurrences,
 } from '../../runner/verdict/rates.ts';
 import type { MeasuredPlan } from '../shared/bugs/measured-plan.ts';
@@ -53,6 +54,7 @@ export async function chooseRecordedRate(context: RateContext): Promise<Recorded
     const before = describeRate(file.plan, 'bug-file');
     return { ...continueRepetitions(context), before, needed: countPassesToConfirm(before) };
   }
+  if (source.triesOnlyRace === true) return fromRace(context);
   // A real cluster repeats the recorded operations, which the rate of other seeds does not describe.
   const isUsable = (plan: MeasuredPlan | undefined): plan is MeasuredPlan =>
     isSimulated(source) && plan?.workload === source.plan.workload;
@@ -65,7 +67,7 @@ export async function chooseRecordedRate(context: RateContext): Promise<Recorded
 /** Plans one repetition. Other seeds for the simulated network, disks and clocks show how much a failure depends on timing. */
 export function planRepetitionOf(source: ReplaySource, turn: number): Plan {
   const { plan, seeded = plan, planner } = source;
-  if (turn === 1) return seeded;
+  if (turn === 1) return source.triesOnlyRace === true ? plan : seeded;
   if (planner !== undefined) return planner(firstNewSeed + turn);
   return isSimulated(source) ? { ...plan, seed: plan.seed + turn - 1 } : plan;
 }
@@ -109,6 +111,18 @@ function fromReplays(replays: Recurrence, context: RateContext): RecordedRate {
   // A run on a real cluster is too slow for more passes than the test demands.
   const count = isSimulated(context.source) ? countPassesToConfirm : countPassesNeeded;
   return { ...continueRepetitions(context), before, needed: count(before) };
+}
+
+/**
+ * The rate of a campaign says how often a seed chose the pair and met its window. These runs hold both requests
+ * at their points in turn, and had shown the race on a new process, so they count as those of a common failure.
+ * One run is too few, because it skips some points of a long request.
+ */
+function fromRace(context: RateContext): RecordedRate {
+  const { replays } = context;
+  if (replays !== undefined && replays.failures > 0) return fromReplays(replays, context);
+  const before = { failures: 1, times: 1, isSelected: true, source: 'race' } as const;
+  return { ...continueRepetitions(context), before, needed: minPasses.usual };
 }
 
 /** Counts every seed that is known to have run, since the saved one was chosen for failing. */

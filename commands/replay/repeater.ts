@@ -88,7 +88,8 @@ export function completePlan(plan: Plan, { parts: { system }, followed }: Replay
   return watchBugs({ ...plan, ...(system.file && { systemFile: system.file }) }, bugs);
 }
 
-function describePlan({ operations, faults, seed, world }: Plan): string {
+function describePlan({ operations, faults, seed, world, script }: Plan): string {
+  if (script?.race !== undefined) return `${world} · the saved race · seed ${seed}`;
   const amount =
     operations === undefined ? 'original workload' : plural(operations.length, 'operation');
   return `${world} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;

@@ -76,6 +76,11 @@ export interface ReplaySource extends Repetition {
   readonly isGenerated?: boolean;
   /** The plan of the first repetition, if the saved seed determines it. */
   readonly seeded?: Plan | undefined;
+  /**
+   * Whether every run tries only the saved race. After a change, the saved seed may not even send that pair, and
+   * it would stop at the program's other races.
+   */
+  readonly triesOnlyRace?: boolean;
   /** Plans the further repetitions of a remembered bug. */
   readonly planner?: SeedPlanner;
   /** What the saved run's campaign counted, for each of the run's bugs. */
@@ -188,7 +193,8 @@ export async function openSaved(
   const isConverted = isOtherSystem || (nemesisFile ?? distance) !== undefined;
   const rates = await readRates(saved, options.store);
   const followed = await followBug(saved, address.bugNumber, system, rates);
-  const changed = { isChanged, isConverted, hasFileChanged, isGenerated };
+  const triesOnlyRace = hasSameSeed && script?.race !== undefined && (isChanged || hasFileChanged);
+  const changed = { isChanged, isConverted, hasFileChanged, isGenerated, triesOnlyRace };
   return { ...listed, ...changed, parts, seeded, sent, notes, saved, rates, followed };
 }
 

@@ -80,7 +80,7 @@ export function countPassesNeeded(before: Recurrence, level = significance): num
  * A change that leaves a bug in place may still make it rarer, so a fix needs more passes than the
  * test alone demands of a common failure. A rate that rests on one or two failures needs the most.
  */
-const minPasses = { usual: 10, ifBarelySeen: 30 };
+export const minPasses = { usual: 10, ifBarelySeen: 30 };
 
 /** A stricter level than `significance` is a further margin, as long as it is this cheap. */
 const margin = { level: 0.01, maxPasses: 100 };

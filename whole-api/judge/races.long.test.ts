@@ -1,5 +1,5 @@
 // cspell:ignore ldflags openat
-import { writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -36,9 +36,9 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
     expect(verdict.summary).toMatch(/^\d+ pairs of requests did no harm in \d+ races; 4 of 4/);
   });
 
-  it('finds a lost update, shrinks it, and passes its replay after a fix', async () => {
+  it('finds a lost update, shrinks it, and confirms its fix beside another race', async () => {
     const source = JSON.stringify(join(import.meta.dirname, '../testing/counters.system.ts'));
-    const [system, fixed] = ['lost', 'none'].map((bug) => {
+    const [system, fixed] = ['lost', 'twice'].map((bug) => {
       const file = join(store, `${bug}.system.mts`);
       const call = `defineCounters('${bug}', ${JSON.stringify(keepWrites(raise))})`;
       writeFileSync(file, `import { defineCounters } from ${source};\nexport default ${call};`);
@@ -60,12 +60,12 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
       signature: 'api: a race changed value',
       run: { valid: 'invalid' },
     });
-    const { runs } = await replay({
-      run: shrunk.kind === 'run' ? shrunk.run.path : path,
-      store,
-      system: fixed,
-      budget: '1',
-    });
+    appendFileSync(system, '\n// An edit that fixes nothing.');
+    const unfixed = await replay({ run: path, store });
+    expect([unfixed.valid, unfixed.times]).toEqual(['invalid', 1]);
+    expect(unfixed.runs[0]?.plan.script?.race).toBeDefined();
+    const { valid, times, runs } = await replay({ run: path, store, system: fixed });
+    expect([valid, times]).toEqual(['valid', 10]);
     expect(runs[0]?.run.results.verdict.summary).toMatch(/^the saved race did no harm/);
   });
 

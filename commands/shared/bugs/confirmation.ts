@@ -10,8 +10,11 @@ import {
 } from '../../../runner/verdict/rates.ts';
 import type { SearchResult } from './run-until-passed.ts';
 
-/** Where the rate of a bug was measured. `run` means that only the saved run is known to have failed. */
-export type RateSource = 'bug-file' | 'campaign' | 'replays' | 'run';
+/**
+ * Where the rate of a bug was measured. `run` means that only the saved run is known to have failed, and `race`
+ * that the runs try only its race.
+ */
+export type RateSource = 'bug-file' | 'campaign' | 'replays' | 'run' | 'race';
 
 /** The evidence that a bug is gone. */
 export interface Confirmation {
@@ -64,6 +67,11 @@ export function describeConfirmation(confirmation: Confirmation): string {
   if (before === undefined) {
     return `${missed}, but its campaign did not record how rare it is, so this does not show a fix; run that campaign again on the code without the fix`;
   }
+  if (before.source === 'race') {
+    const tried = `${missed} of the saved race, with its requests held at one point after another`;
+    if (isConfirmed(confirmation)) return `${tried}; a campaign tests the other pairs`;
+    return `${tried}, but a fix needs ${plural(needed, 'passing run')}; ${adviseOnTooFewPasses(confirmation)}`;
+  }
   const rate = `it had failed ${count(before.failures)} of ${plural(before.times, 'run')} ${sourcePhrases[before.source]}`;
   if (!isConfirmed(confirmation)) {
     const advice = adviseOnTooFewPasses(confirmation);
@@ -94,7 +102,7 @@ function adviseOnTooFewPasses(confirmation: Confirmation): string {
   const budget = findMissingBudget(confirmation);
   const addBudget = `add --budget ${budget} (a limit of runs, with some to spare)`;
   if (inconclusive <= passes) {
-    return isRemembered(confirmation)
+    return isRemembered(confirmation) || confirmation.before?.source === 'race'
       ? addBudget
       : `${addBudget}, or run dtest remember before the fix, which looks for faults that show it more often`;
   }
@@ -107,7 +115,7 @@ function isRemembered({ before }: Confirmation): boolean {
   return before?.source === 'bug-file';
 }
 
-const sourcePhrases: Readonly<Record<RateSource, string>> = {
+const sourcePhrases: Readonly<Record<Exclude<RateSource, 'race'>, string>> = {
   'bug-file': 'when it was remembered',
   campaign: 'in its campaign',
   replays: 'in earlier replays',
