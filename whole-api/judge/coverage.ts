@@ -81,6 +81,15 @@ interface ControlOutcomes {
   readonly crash: 'same' | 'incomparable' | undefined;
 }
 
+function listGapEntries(twin: TwinExamination | undefined): RecordEntry[] {
+  if (twin?.kind !== 'same' || twin.gap === undefined) return [];
+  const { operation, field } = twin.gap;
+  const reason = `${field || 'the answer'} of ${operation} skipped ahead after a fault, as a sequence may`;
+  return [
+    createUntried('comparing the last answers with a run without faults', reason, 'declaration'),
+  ];
+}
+
 /** Has an entry for each comparison. A run owes every one that its faults and its nodes allow. */
 export function listComparisonEntries(
   { steps, comparisons }: Transcript,
@@ -117,6 +126,7 @@ export function listComparisonEntries(
     twin === undefined
       ? createUntried(twinName, whyNoTwin, 'declaration')
       : owe(twinName, twin.kind !== 'incomparable', whyNoComparison),
+    ...listGapEntries(twin),
     crash === undefined
       ? createUntried(
           crashName,

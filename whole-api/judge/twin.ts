@@ -3,10 +3,11 @@
 //
 // Twins have other seeds and other pauses, and one is restarted while it is empty. What differs between them
 // is generated, or depends on time or on a position in a log.
-import { type Masks, learnNoise, listDifferences } from '../observations/answers.ts';
+import { type Masks, learnNoise, listDifferences, listValues } from '../observations/answers.ts';
 import { parseTime } from '../../checkers/noise.ts';
 import { type ApiAnswer, isUnavailable } from '../../core/api/description.ts';
 import { type ScriptedRequest, type Step, listWrites } from '../../core/api/script.ts';
+import type { Json } from '../../core/json.ts';
 import type { Difference, Transcript } from '../observations/transcript.ts';
 import type { Controls } from './controls.ts';
 import {
@@ -17,6 +18,7 @@ import {
   isWhole,
   nameFault,
 } from './finding.ts';
+import { hasSkippedAhead } from './skipped-numbers.ts';
 import { keepEssential, listStepsBefore, shrinkSteps, toPause } from './steps.ts';
 
 /** By how much each twin stretches its pauses. All must agree, so more of them rule out more chance. */
@@ -38,8 +40,14 @@ interface Divergence extends Difference {
   readonly answers: readonly [ofTwin: ApiAnswer, afterFault: ApiAnswer];
 }
 
+interface Comparison {
+  readonly divergences: readonly Divergence[];
+  /** The first number that has skipped ahead. Later requests then name other objects, and are not compared. */
+  readonly gap?: Readonly<Record<'operation' | 'field', string>> | undefined;
+}
+
 export type TwinExamination =
-  | { readonly kind: 'same' }
+  | { readonly kind: 'same'; readonly gap: Comparison['gap'] }
   /** `write` is the operation that has ruled the comparison out, unless a twin has failed. */
   | { readonly kind: 'incomparable'; readonly write: string | undefined }
   | { readonly kind: 'finding'; readonly finding: Finding }
@@ -64,11 +72,14 @@ export async function examineTwin(
 ): Promise<TwinExamination> {
   const twins: Transcript[] = [];
   let { masks } = controls;
+  let gap: Comparison['gap'];
   /** Adds twins for as long as a divergence survives them. */
   const screen = async (count: number): Promise<Divergence | 'same' | 'incomparable'> => {
     for (;;) {
-      const open = twins.length === 0 ? undefined : listDivergences([transcript], twins, masks);
-      if (open === 'incomparable') return open;
+      const compared = twins.length === 0 ? undefined : compareRuns([transcript], twins, masks);
+      if (compared === 'incomparable') return compared;
+      gap = compared?.gap;
+      const open = compared?.divergences;
       const [found] = open ?? [];
       if (open !== undefined && (found === undefined || twins.length >= count))
         return found ?? 'same';
@@ -81,7 +92,7 @@ export async function examineTwin(
   };
   for (let searches = 0; ; searches++) {
     const wanted = await screen(screeningTwins);
-    if (wanted === 'same') return { kind: wanted };
+    if (wanted === 'same') return { kind: wanted, gap };
     if (wanted === 'incomparable') {
       const runs = [transcript, ...twins];
       const write = listWrites(transcript.steps).find((each) =>
@@ -151,12 +162,12 @@ function runTwin(
 }
 
 /** Lists the answers after a fault in which the faulty runs agree, the twins agree, and the two differ. */
-function listDivergences(
+function compareRuns(
   faulty: readonly [Transcript, ...Transcript[]],
   twins: readonly Transcript[],
   known: Masks,
   others: readonly Transcript[] = [],
-): Divergence[] | 'incomparable' {
+): Comparison | 'incomparable' {
   const [{ steps, faults }] = faulty;
   const firstFault = steps.findIndex(({ kind, id }) => kind === 'compare' && faults.has(id));
   const entries = steps.flatMap((step, at) =>
@@ -181,19 +192,30 @@ function listDivergences(
   };
   const divergences: Divergence[] = [];
   let hasCompared = false;
-  for (const { step, request } of comparable.filter(({ isLater }) => isLater)) {
+  for (const [at, { step, request, isLater }] of comparable.entries()) {
+    if (!isLater) continue;
+    const { operation } = request;
     const [expected] = listAnswers(twins, request);
     const [actual] = listAnswers(faulty, request);
     if (expected === undefined || actual === undefined || [expected, actual].some(isUnavailable))
       continue;
     hasCompared = true;
-    const found = listDifferences(request.operation, [expected, actual], masks).find(
+    const differences = listDifferences(operation, [expected, actual], masks).filter(
       ({ before, after }) => [before, after].some((value) => parseTime(value).length === 0),
     );
+    const listEarlier = (field: string): Json[] =>
+      comparable
+        .slice(0, at)
+        .filter((each) => each.request.operation === operation)
+        .flatMap((each) => listAnswers(twins.slice(0, 1), each.request))
+        .flatMap((answer) => listValues(answer, field));
+    const skipped = differences.find((each) => hasSkippedAhead(each, listEarlier(each.field)));
+    if (skipped !== undefined) return { divergences, gap: { operation, field: skipped.field } };
+    const [found] = differences;
     if (found !== undefined)
       divergences.push({ ...found, request, step, answers: [expected, actual] });
   }
-  return hasCompared ? divergences : 'incomparable';
+  return hasCompared ? { divergences } : 'incomparable';
 }
 
 function listAnswers(runs: readonly Transcript[], { id }: ScriptedRequest): ApiAnswer[] {
@@ -243,8 +265,8 @@ async function confirm(
       if (twin === undefined || again === undefined) return undefined;
       own.push(twin);
       faulty.push(again);
-      const open = listDivergences(faulty, own, masks, twins);
-      found = open === 'incomparable' ? undefined : open[0];
+      const compared = compareRuns(faulty, own, masks, twins);
+      found = compared === 'incomparable' ? undefined : compared.divergences[0];
       if (!isSame(found, wanted)) return undefined;
     }
     return found && { first, found };

@@ -56,6 +56,13 @@ function listSamples(operation: string, answer: ApiAnswer): Sample[] {
 
 const lengthSuffix = '[]';
 
+/** Lists the values that a field has in an answer, one for each item of a list. */
+export function listValues(answer: ApiAnswer, field: string): Json[] {
+  return listSamples('', answer)
+    .filter(({ id }) => id === ` ${field}`)
+    .map(({ value }) => JSON.parse(value ?? 'null') as Json);
+}
+
 /** Whether nothing of an operation's answers is compared. */
 export function isMasked(operation: string, { noises = [], processes = [] }: Masks): boolean {
   return (
