@@ -33,6 +33,11 @@ export function createNote(label: string, text: string, weight: number): Block {
   return { elements: [row(label, text)], forms: [lines, []], weight };
 }
 
+/** Creates a row that ends in code to copy, which a line break or a cut would spoil. */
+export function createUnwrappedRow(label: string, text: string, weight: number): Block {
+  return { elements: [row(label, text)], forms: [addLabel(label, [oneLine(text, 4000)])], weight };
+}
+
 /** Creates a row with a path. It is never wrapped or cut, so that it can be copied. */
 export function createLiteralRow(label: string, text: string): Block {
   return { ...keep(addLabel(label, [oneLine(text, 4000)])), elements: [path(label, text)] };

@@ -8,7 +8,7 @@ import { plural } from '../format.ts';
 import { screenWidth } from '../wrap.ts';
 import { type Block, abridge, weights } from './blocks.ts';
 import { isRepeat, omitRepeats } from './repeats.ts';
-import { createNote, createRow } from './rows.ts';
+import { createNote, createRow, createUnwrappedRow } from './rows.ts';
 import type { Lines } from '../document/elements.ts';
 
 /** The rest of a screen belongs to the headline, the cause and the next command. */
@@ -55,15 +55,24 @@ export function createReproductionBlocks(reproduction: Reproduction | undefined)
   const forms = [maxStepLines, 7, 4].map((limit): Lines => {
     const hidden = requests.length - limit + 1;
     const shown =
-      hidden > 1 ? [`(${hidden} more in the report)`, ...requests.slice(hidden)] : requests;
+      hidden > 1
+        ? [describeHidden(requests.slice(0, hidden)), ...requests.slice(hidden)]
+        : requests;
     return shown.flatMap(
       (line, at) => createRow(at === 0 ? 'requests' : '', line, 0, 1).forms[0] ?? [],
     );
   });
   return [
     { elements: [{ kind: 'list', items: requests }], forms, weight: weights.evidence },
-    createRow('note', adviseDeclaration(reproduction), weights.evidence),
+    createUnwrappedRow('note', adviseDeclaration(reproduction), weights.evidence),
   ];
+}
+
+/** A step that is no request, such as a fault, is in parentheses. Any of those may be the cause. */
+function describeHidden(steps: readonly string[]): string {
+  const events = new Set(steps.flatMap((step) => /^\((.*)\)$/u.exec(step)?.[1] ?? []));
+  const among = events.size === 0 ? '' : `, with: ${[...events].join('; ')}`;
+  return `(${steps.length} more in the report${among})`;
 }
 
 /** The operations that the headline names come first, and would leave no room for the fault behind them. */

@@ -68,8 +68,10 @@ export class Narrator {
     );
     for (const reference of references) {
       const value = String(followReference(reference, transcript.exchanges));
-      if (value.length < minNamedLength || this.#names.has(value)) continue;
-      this.#names.set(value, { name: `<id${this.#names.size + 1}>`, id: reference.$from[0] });
+      const [id] = reference.$from;
+      const isEcho = transcript.exchanges.get(id)?.text.includes(value) === true;
+      if (value.length < minNamedLength || isEcho || this.#names.has(value)) continue;
+      this.#names.set(value, { name: `<id${this.#names.size + 1}>`, id });
     }
   }
 

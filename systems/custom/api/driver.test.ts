@@ -1,6 +1,13 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { isAccepted } from '../../../core/api/description.ts';
-import { toAnswer } from './driver.ts';
+import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
+import type { Directory } from '../directory.ts';
+import { createApiDriver, toAnswer } from './driver.ts';
+import { loadApi } from './load.ts';
+
+const root = createSuiteDirectory();
 
 const addresses = ['10.0.0.1:80', '10.0.0.2:80'];
 
@@ -35,4 +42,16 @@ it('status 303 accepts a write, and names its object', () => {
   const answer = toAnswer({ status: 303, text: '', headers: { location: '/notes/7' } }, addresses);
   expect([isAccepted(answer), answer.createdId]).toEqual([true, '7']);
   expect(isAccepted({ ...answer, status: 302 })).toBe(false);
+});
+
+it.for([
+  ['', 'application/json'],
+  ['Content-Type: text/plain\n', 'text/plain'],
+])('a command for curl has the type with which its body was sent: %j', async ([header, type]) => {
+  writeFileSync(join(root, 'api.http'), `POST /notes\n${header}\n{"text": "a"}\n`);
+  const driver = createApiDriver(await loadApi('api.http', root), {} as Directory, undefined);
+  const words = driver.toCommand({ operation: 'POST /notes', args: { body: { text: 'a' } } });
+  expect(words.filter((word) => word.startsWith('content-type'))).toEqual([
+    `content-type: ${type}`,
+  ]);
 });

@@ -9,7 +9,7 @@ import {
 import { tryParseExactJson } from '../../../core/exact-json.ts';
 import type { Json } from '../../../core/json.ts';
 import type { RespReply } from '../../../core/wire/resp-reply.ts';
-import { createAgent } from '../clients/http-exchange.ts';
+import { createAgent, defaultContentType } from '../clients/http-exchange.ts';
 import { type HttpHeaders, resolveHeaders } from '../clients/http-headers.ts';
 import { followRedirects } from '../clients/http-redirects.ts';
 import type { HttpResponse } from '../clients/http-reply.ts';
@@ -97,7 +97,9 @@ function createHttpClient(
       return `${method} ${path}${conditions.join('')} ${body.replaceAll(/\s*\n\s*/g, ' ')}`.trim();
     },
     toCommand(request) {
-      const { method, path, body, headers } = render(request);
+      const { method, path, body, headers: own } = render(request);
+      // Without a type, dtest sends a body as JSON, and curl sends it as a form.
+      const headers = { ...(body !== undefined && { 'content-type': defaultContentType }), ...own };
       return [
         ...(method === 'GET' ? ['curl'] : ['curl', '-X', method]),
         `http://NODE${path}`,

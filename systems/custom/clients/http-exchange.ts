@@ -19,6 +19,8 @@ export interface Exchange {
   readonly signal: AbortSignal;
 }
 
+export const defaultContentType = 'application/json';
+
 /** Creates a pool of persistent connections. */
 export function createAgent(
   { tls, virtualNetwork }: Transport,
@@ -32,7 +34,7 @@ export function createAgent(
 /** Sends one request, without retries. Network errors are returned, not thrown. */
 export function sendRequest(
   to: Address,
-  { path, body, headers, contentType = 'application/json', method, agent, signal }: Exchange,
+  { path, body, headers, contentType = defaultContentType, method, agent, signal }: Exchange,
   tls: TlsConnection | undefined,
 ): Promise<Reply> {
   const content = body === undefined || contentType === null ? {} : { 'content-type': contentType };
