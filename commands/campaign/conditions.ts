@@ -6,6 +6,7 @@ import {
   requireEvidence,
   violated,
 } from '../../core/verdict/decision.ts';
+import { classifyReason } from '../../diagnosis/failure-kind.ts';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import { type BugStatus, type BugSummary, isPassed } from '../../core/run/bug-summary.ts';
 import {
@@ -98,11 +99,15 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
   forbidGap('no-harness-error', 'harness-error', 'ended with an error instead of a verdict'),
   {
     id: 'every-run-was-complete',
-    assess({ gaps: { 'incomplete-run': runs }, done, doubtKinds: doubts = [] }) {
+    assess({ gaps: { 'incomplete-run': runs }, done, unknowns, doubtKinds: doubts = [] }) {
       if (runs === 0) return met;
       const [first = 'could not be checked completely'] = doubts;
+      // A kind that is a sentence lacks its numbers and brackets, and so would garble a line to copy.
+      const example = unknowns
+        .flatMap(({ examples }) => examples)
+        .find(({ reason }) => classifyReason(reason) === first);
       return notEstablished(
-        `${count(runs)} of ${plural(done, 'run')} left a doubt, of ${plural(Math.max(1, doubts.length), 'kind')}: ${labelFailureKind(first)}`,
+        `${count(runs)} of ${plural(done, 'run')} left a doubt, of ${plural(Math.max(1, doubts.length), 'kind')}: ${example?.reason ?? labelFailureKind(first)}`,
       );
     },
   },
