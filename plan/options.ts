@@ -137,7 +137,8 @@ export const runOptions = describeFallbacks({
     char: 't',
     group: 'Workload',
     valueName: 'DURATION',
-    description: 'Duration of the workload and the fault injection, such as 2m. Default: 30s.',
+    description:
+      'Duration of the workload and the fault injection, such as 2m. For the workload api, it sets the number of rounds. Default: 30s.',
     scope: 'run',
     campaign: 'varied',
     format: ({ timeMs }) => (timeMs === defaultTimeMs ? undefined : formatDuration(timeMs)),

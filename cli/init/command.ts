@@ -10,7 +10,7 @@ export default class Init extends BaseCommand {
   static override readonly description =
     'Reads the start commands and the examples of a write and a read in the README and start ' +
     'scripts, the Compose file, Helm charts, Kubernetes manifests, the Procfile, ' +
-    'the Dockerfile, package scripts, OpenAPI descriptions and .proto files. ' +
+    'the Dockerfile, package scripts, OpenAPI descriptions, and .http and .proto files. ' +
     'It does not read source code. On a terminal it shows what it found, ' +
     'so that you can correct it; otherwise it lists what is open. ' +
     'A comment in the generated file gives the origin of each line. ' +

@@ -80,8 +80,8 @@ export function describeRun(progress: Progress): string {
   const { ok, fail, info, mismatch } = progress;
   // What follows the verdict has no phase of its own.
   if (phase === 'checking' && progress.message !== undefined) return progress.message;
-  // Faults that wait for the system extend the run.
-  const total = elapsedMs > totalMs ? '' : `/${seconds(totalMs)}`;
+  // Faults that wait for the system extend the run, and a workload that reports its own steps has no duration.
+  const total = elapsedMs > totalMs || progress.message !== undefined ? '' : `/${seconds(totalMs)}`;
   const parts: string[] = [
     ...(progress.repetition === undefined ? [] : [`replay ${progress.repetition}`]),
     phase === 'running' ? `running ${seconds(elapsedMs)}${total} s` : labels[phase],

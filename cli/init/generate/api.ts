@@ -1,4 +1,4 @@
-// Generates the field `api` from the project's OpenAPI description.
+// Generates the field `api` from the project's OpenAPI description, or else from its example requests.
 import { messageOf } from '../../../core/message-of.ts';
 import { loadApi } from '../../../systems/custom/api/load.ts';
 import type { Project } from '../sources/project.ts';
@@ -12,17 +12,18 @@ import type { Launch } from './launch.ts';
  */
 export async function addApi(
   { isUnconfirmed, ...client }: ClientSection & { readonly isUnconfirmed: boolean },
-  { openApiFiles, directory }: Project,
+  { openApiFiles, httpFiles, directory }: Project,
   { lines: launchLines }: Launch,
   notes: string[],
 ): Promise<ClientSection> {
-  if (launchLines.some(({ code }) => code.startsWith('kubernetes:')) && openApiFiles.length > 0) {
+  const files = [...openApiFiles, ...httpFiles];
+  if (launchLines.some(({ code }) => code.startsWith('kubernetes:')) && files.length > 0) {
     notes.push(
       'the file has no `api`, because generated requests do not run in Kubernetes; use --force with a --start for each node',
     );
     return client;
   }
-  for (const { path } of openApiFiles) {
+  for (const { path } of files) {
     try {
       await loadApi(path, directory);
     } catch (error) {

@@ -107,7 +107,7 @@ export function generateUnknownClient(examples: readonly HttpExample[]): ClientS
     found: [],
     guessed: [],
     open: [
-      `how a value is read and written: give a write and a read of one key with --curl, or edit \`client\`${candidates.length === 0 ? '' : `; candidates: ${candidates.join(', ')}`}`,
+      `how a value is read and written: give a write and a read of one key with --curl, edit \`client\`, or name example requests in \`api\`${candidates.length === 0 ? '' : `; candidates: ${candidates.join(', ')}`}`,
     ],
   };
 }

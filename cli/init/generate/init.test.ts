@@ -324,3 +324,8 @@ it.each([
   expect(text).toContain("api: './api/openapi.json',");
   expect(text).not.toContain('client');
 });
+
+it('names a file of example requests as `api` if there is no description', async () => {
+  const { text } = await initProject({ 'api.http': 'POST /jobs {"name": "a"}\nGET /jobs' });
+  expect(text).toContain("api: './api.http',");
+});

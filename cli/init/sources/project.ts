@@ -19,6 +19,8 @@ export interface Project {
   /** Those with a default name first. */
   readonly composeFiles: readonly SourceFile[];
   readonly openApiFiles: readonly SourceFile[];
+  /** Example requests for the HTTP client of an editor. */
+  readonly httpFiles: readonly SourceFile[];
   readonly protos: readonly SourceFile[];
   /** Undefined if there is no `package.json`. */
   readonly manifest: Manifest | undefined;
@@ -63,6 +65,8 @@ const patterns = {
   yaml: /^(?:[^/]+\/){0,2}[^/]+\.ya?ml$/,
   /** `api/kv.swagger.json` */
   openApi: /(?:^|[/.])(?:openapi|swagger)\.(?:json|ya?ml)$/i,
+  /** `requests/users.http` */
+  http: /\.http$/i,
   /** `api/kv.proto` */
   proto: /\.proto$/,
 };
@@ -93,6 +97,7 @@ export function readProject(directory: string): Project {
       ),
     ],
     openApiFiles: read(patterns.openApi),
+    httpFiles: read(patterns.http),
     protos: read(patterns.proto),
     manifest,
   };
