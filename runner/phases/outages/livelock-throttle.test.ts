@@ -14,6 +14,7 @@ function waitForLoop({
   operations = 0,
   successIntervalMs = 1e9,
   traits = {},
+  electionMs = 2000,
 }) {
   const time = createSimulation();
   const { clock } = time;
@@ -45,7 +46,7 @@ function waitForLoop({
   return time.run(async () => {
     const context = {
       test: {
-        plan: { faults: [], world: 'sim', hasOpaqueNodes: true, electionMs: 2000 },
+        plan: { faults: [], world: 'sim', hasOpaqueNodes: true, electionMs },
         system: { traits },
         world: { time },
         clock,
@@ -82,6 +83,8 @@ it('says in the outage that the links were slowed, and only then', async () => {
   expect(slowed.observed?.summary).toMatch(/slowed their links for 1\d\d s, .*recoveryTimeoutMs/);
   const idle = await waitForLoop({ maxMessages: 100 });
   expect(idle.observed?.summary).toBe('no write succeeded');
+  const unmeasured = await waitForLoop({ maxMessages: 50_000, electionMs: 0 });
+  expect(unmeasured.observed?.summary).toBe('no write succeeded');
 });
 
 it('lets a replica catch up on a long log at full speed', async () => {

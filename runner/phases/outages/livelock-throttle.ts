@@ -77,7 +77,8 @@ export class LivelockThrottle implements Disposable {
     const before = { events: countEvents(this.#context), ok: recorder.counts.ok };
     this.#cancel = test.clock.after(sampleMs, () => {
       const events = countEvents(this.#context) - before.events;
-      if (isSlow) this.slowMs += sampleMs;
+      // Without a measured election, no delay is known to be safe.
+      if (isSlow && delayMs > 0) this.slowMs += sampleMs;
       if (recorder.counts.ok > before.ok) this.#slow = undefined;
       else if (isSlow) this.#slow = { samples: slow.samples + 1, events: slow.events + events };
       else this.#addFastSample(events);
