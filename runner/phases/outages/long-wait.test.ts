@@ -15,7 +15,7 @@ function measureWait(eventsPerSecond: number, traits = {}, violatedMs = Infinity
   return time.run(async () => {
     const context = {
       test: {
-        plan: { faults: [], world: 'sim', hasOpaqueNodes: true },
+        plan: { faults: [], world: 'sim', hasOpaqueNodes: true, electionMs: 500 },
         system: { traits },
         world,
         clock,
