@@ -2,6 +2,7 @@
 // violation if it recurs on new processes, needs a write, and is absent if a pause replaces the fault.
 import { isWithin } from '../observations/answers.ts';
 import { type CompareStep, type Step, listWrites } from '../../core/api/script.ts';
+import { listGeneratedParts } from '../../core/secrets/generated.ts';
 import type { Difference, ObservedDifference, Transcript } from '../observations/transcript.ts';
 import type { Controls } from './controls.ts';
 import { type Finding, Narrator, declareKeepingRead, isWhole, nameFault } from './finding.ts';
@@ -69,10 +70,13 @@ export async function examineReads(
       const [found, wanted] = recurred;
       const result = await confirm(found, wanted, controls);
       if (result === 'unexplained') unexplained.push(wanted);
-      else if (typeof result === 'object') findings.push(result);
+      else if (typeof result === 'object') {
+        findings.push(result.finding);
+        settled.push(...result.changes);
+      }
       // Time may explain a difference in one round, and a bug may cause the same one in the next.
       if (result !== 'timed') settled.push(wanted);
-      open = open.filter((each) => !isAlike(each, wanted));
+      open = open.filter((each) => isOpen(each) && !isAlike(each, wanted));
     }
     unexplained.push(...open);
   }
@@ -164,14 +168,19 @@ async function findRecurrence(
       })) ?? {};
     const recurring = open.filter((one) => differences.some((other) => isSame(one, other)));
     // A single value says more than a list that has changed, and a field more than a whole answer.
-    // An outer field is easier to read than a nested one.
-    const single = recurring
-      .filter(({ before }) => typeof before !== 'object')
-      .sort((one, other) => one.field.split('.').length - other.field.split('.').length);
+    const single = recurring.filter(({ before }) => typeof before !== 'object').sort(byClarity);
     const wanted = single.find(({ field }) => !isWhole(field)) ?? single[0] ?? recurring[0];
     if (wanted !== undefined) return [{ ...each, last: withReads(each.last, [wanted]) }, wanted];
   }
   return undefined;
+}
+
+/** A count says more than a hash that covers it, and an outer field is easier to read than a nested one. */
+function byClarity(one: Difference, other: Difference): number {
+  const isOpaque = ({ before }: Difference): number =>
+    Number(typeof before === 'string' && listGeneratedParts(before).length > 0);
+  const getDepth = ({ field }: Difference): number => field.split('.').length;
+  return isOpaque(one) - isOpaque(other) || getDepth(one) - getDepth(other);
 }
 
 /** Pauses in place of the fault, for as long and then longer, and leaves out what changes then too. */
@@ -213,6 +222,12 @@ function measureChange({ field, before, after }: Difference): number {
 /** A pause has the effect of a `timed` difference too. */
 type Refutation = 'timed' | 'unexplained';
 
+interface Confirmed {
+  readonly finding: Finding;
+  /** Everything that its steps change in its read, which has the same cause. */
+  readonly changes: readonly ObservedDifference[];
+}
+
 /**
  * Shrinks a case that has recurred, and checks the result, with the mildest fault first. Shrinking may turn it
  * into noise, so the case itself is the fallback. Resolves with `process` if it needs no write.
@@ -221,21 +236,25 @@ async function confirm(
   found: Case,
   wanted: ObservedDifference,
   controls: Controls,
-): Promise<Finding | Refutation | 'process'> {
+): Promise<Confirmed | Refutation | 'process'> {
   const shrunk = await shrinkCase(found, wanted, controls);
   if (listWrites(shrunk.prefix).length === 0) return 'process';
   const survived: string[] = [];
+  const addSurvived = ({ finding, changes }: Confirmed): Confirmed => ({
+    finding: { ...finding, survived },
+    changes,
+  });
   for (const fault of wanted.across === 'fault'
     ? listMilderFaults(shrunk.prefix, shrunk.last)
     : []) {
     const milder = { ...shrunk, last: { ...shrunk.last, fault } };
     controls.problem = undefined;
     const result = await checkCase(milder, wanted, controls);
-    if (typeof result === 'object') return { ...result, survived };
+    if (typeof result === 'object') return addSurvived(result);
     if (!controls.hasProblem()) survived.push(fault.kind);
   }
   const ofShrunk = await checkCase(shrunk, wanted, controls);
-  if (typeof ofShrunk === 'object') return { ...ofShrunk, survived };
+  if (typeof ofShrunk === 'object') return addSurvived(ofShrunk);
   const ofFound = await checkCase(found, wanted, controls);
   return ofFound === 'unexplained' ? ofShrunk : ofFound;
 }
@@ -244,7 +263,7 @@ async function checkCase(
   each: Case,
   wanted: ObservedDifference,
   controls: Controls,
-): Promise<Finding | Refutation> {
+): Promise<Confirmed | Refutation> {
   // The run itself has shown that it lasts, which would take long to repeat in real time.
   const settleMs = controls.isSimulated ? undefined : realCheckSettleMs;
   const transcript = await controls.run([...each.prefix, each.last], { ...each, settleMs });
@@ -252,7 +271,8 @@ async function checkCase(
   if (transcript === undefined || seen === undefined) return 'unexplained';
   controls.problem = undefined;
   if ((await removeExplained([seen], each, controls)).length === 0) return 'timed';
-  return controls.hasProblem() ? 'unexplained' : describe(transcript, seen);
+  if (controls.hasProblem()) return 'unexplained';
+  return { finding: describe(transcript, seen), changes: transcript.differences };
 }
 
 async function shrinkCase(

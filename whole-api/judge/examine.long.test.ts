@@ -57,6 +57,13 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     expect((await simulate(system, 'kill:all', saved.plan.seed)).valid).toBe('valid');
   });
 
+  it('names a field instead of a hash of it, and counts both as one bug', async () => {
+    const { run: saved } = await findFailure('digest', 'kill:all');
+    expect(saved.results.causes?.map(({ violation }) => violation.summary)).toEqual([
+      expect.stringContaining('urgent was true, and became false'),
+    ]);
+  });
+
   it('takes the description from the node, and the values from examples', async () => {
     const api = { description: 'GET /openapi.json', examples: join(directory, 'tickets.http') };
     const { run: saved } = await simulate(defineTickets(['flag'], api), 'kill:all');

@@ -1,5 +1,5 @@
 """A service of tickets with planted bugs: tickets.py ADDRESS DIRECTORY BUG [PORT_TO_DIAL]"""
-import json, os, random, signal, socket, socketserver, sys, threading, time, uuid
+import hashlib, json, os, random, signal, socket, socketserver, sys, threading, time, uuid
 from http.server import BaseHTTPRequestHandler
 
 address, directory, bug, *dialed = sys.argv[1:]
@@ -16,7 +16,7 @@ if bug == "skips" and state["issued"] > 0:
 if bug == "renews":
     for each in tickets.values():
         each["at"] = started
-if bug == "flag":
+if bug in ("flag", "digest"):
     for each in tickets.values():
         each["urgent"] = False
 
@@ -55,7 +55,7 @@ def handle(method, parts, body):
     if (method, parts) == ("GET", ["tickets"]):
         if time.time() < caught_up:
             return []
-        if bug == "renews":
+        if bug in ("renews", "digest"):
             return len(tickets)
         return random.sample([*tickets.values()], len(tickets))
     if (method, parts) == ("POST", ["tickets"]):
@@ -80,6 +80,8 @@ def handle(method, parts, body):
         save()
     if ticket and bug == "token":
         return {**ticket, "token": f"t{started}-{(time.time() - started) // 60}"}
+    if ticket and bug == "digest":
+        return {"digest": hashlib.sha256(str(ticket["urgent"]).encode()).hexdigest(), **ticket}
     if ticket and bug == "renews":
         return {"minutesLeft": int((ticket["at"] + 3630 - time.time()) / 60)}
     return ticket
