@@ -2,7 +2,7 @@
 import type { Reproduction } from '../../core/verdict/cause.ts';
 import { findReproduction } from '../../diagnosis/reproduction.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
-import type { Explanation } from './explanation.ts';
+import type { Explanation, Lead } from './explanation.ts';
 
 export const reproductionTitles = {
   requests: 'These requests have shown it again on new processes',
@@ -21,27 +21,29 @@ export function explainReproduction({
   );
   const mainNotes = others.map(({ violation }) => `Also invalid: ${violation.summary}`);
   const notes = [adviseDeclaration(reproduction), ...mainNotes];
-  const { requests: title, commands: byHand } = reproductionTitles;
-  const { requests, commands } = reproduction;
-  const stacks = [
-    { title, stack: requests },
-    ...(commands ? [{ title: byHand, stack: commands }] : []),
-  ];
   return {
     schema: 1,
     headline: results.reason ?? results.verdict.summary,
     summary: part.summary,
     atNs: 0,
-    lead: { paragraphs: [], stacks },
+    lead: toLead(reproduction),
     reproduction,
     steps: [],
     notes,
     mainNotes,
     leaders: [],
-    story: [`${title}:`, ...requests, ...notes],
+    story: [`${reproductionTitles.requests}:`, ...reproduction.requests, ...notes],
     settings,
     nodes: [],
   };
+}
+
+export function toLead({ requests, commands }: Reproduction): Lead {
+  const stacks = [
+    { title: reproductionTitles.requests, stack: requests },
+    ...(commands ? [{ title: reproductionTitles.commands, stack: commands }] : []),
+  ];
+  return { paragraphs: [], stacks };
 }
 
 export function adviseDeclaration({ declaration, survived }: Reproduction): string {

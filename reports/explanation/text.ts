@@ -1,17 +1,19 @@
-import { cell } from '../markup/markdown-text.ts';
+import { cell, fenced } from '../markup/markdown-text.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { wrapIndented } from '../wrap.ts';
 import { type ExplainedStep, type Explanation, type Lead, noLead } from './explanation.ts';
+import { toLead } from './reproduction.ts';
 
 const lineWidth = 100;
 const maxTextLength = 900;
+const maxStackLength = 20_000;
 
 /** Formats the lead, the numbered steps and the notes as plain text. The caller prints the headline. */
 export function formatExplanation(explanation: Explanation | null): string {
   if (explanation === null) return '';
-  const { lead, steps, notes } = explanation;
+  const { steps, notes } = explanation;
   const paragraphs = notes.map((note) => wrap(note, 0));
-  return [...formatLead(lead), formatSteps(steps), paragraphs]
+  return [...formatLead(getLead(explanation)), formatSteps(steps), paragraphs]
     .filter((block) => block.length > 0)
     .map((block) => block.join('\n'))
     .join('\n\n');
@@ -34,7 +36,12 @@ export function formatSteps(
   });
 }
 
-function formatLead({ paragraphs, stacks }: Lead = noLead): string[][] {
+/** The stacks of a lead keep the IDs of nodes, whereas a reproduction has their names. */
+function getLead({ lead = noLead, reproduction }: Explanation): Lead {
+  return reproduction === undefined ? lead : toLead(reproduction);
+}
+
+function formatLead({ paragraphs, stacks }: Lead): string[][] {
   return [
     paragraphs.map((text) => wrap(text, 0)),
     ...stacks.map(({ title, stack }) => [
@@ -62,14 +69,13 @@ export function formatExplanationMarkdown(explanation: Explanation | null): stri
       (line) => `    - ${cell(line, 400)}`,
     ),
   ]);
-  const { paragraphs, stacks } = explanation.lead ?? noLead;
+  const { paragraphs, stacks } = getLead(explanation);
   const lead = [
     ...paragraphs.map((text) => cell(text, maxTextLength)),
-    ...stacks.map(({ title, stack }) =>
-      [`${cell(title, maxTextLength)}:`, ...stack.map((frame) => `- ${cell(frame, 400)}`)].join(
-        '\n',
-      ),
-    ),
+    ...stacks.flatMap(({ title, stack }) => [
+      `${cell(title, maxTextLength)}:`,
+      ...(stack.length === 0 ? [] : [fenced(stack.join('\n'), 'text', maxStackLength)]),
+    ]),
   ];
   return [...lead, items.join('\n'), ...explanation.notes.map((note) => cell(note, maxTextLength))];
 }
