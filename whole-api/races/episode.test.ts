@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
-import { type ApiOperation, getParams } from '../../core/api/description.ts';
+import { type ApiOperation, type ApiRequest, getParams } from '../../core/api/description.ts';
+import type { JsonObject } from '../../core/json.ts';
 import { rngOf } from '../../core/math/rng.ts';
-import type { RequestSource, Send } from '../requests/requests.ts';
+import { RequestSource, type Send } from '../requests/requests.ts';
 import type { RaceClient } from './client.ts';
 import { generateEpisode } from './episode.ts';
 
@@ -28,4 +29,33 @@ it('a write names the object that an answer has identified, with the names of it
     key: { $fresh: 'a' },
     uploadId: { $from: [1, 'body', 'UploadId'] },
   });
+});
+
+it('a workflow is sent with the values of its examples, which fit each other', async () => {
+  const toOperation = (name: string, example: string): ApiOperation => {
+    const body = { kind: 'leaf', type: 'string', examples: [example] } as const;
+    const fields = [{ name: 'body', presence: 'required', shape: body }] as const;
+    return { name, group: 'file', path: [name], isRead: false, shape: { kind: 'record', fields } };
+  };
+  const [store, seal] = [toOperation('store', 'content'), toOperation('seal', 'checksum')];
+  const operations = [store, seal];
+  for (let seed = 1; seed <= 20; seed++) {
+    let stored: unknown;
+    const send = ({ operation, args }: ApiRequest) => {
+      const { body } = args as JsonObject;
+      const isRefused = operation === 'seal' && (stored !== 'content' || body !== 'checksum');
+      if (operation === 'store') stored = body;
+      return Promise.resolve({ status: isRefused ? 400 : 200, body: null });
+    };
+    const scope = { send };
+    const episode = await generateEpisode({
+      client: { openScope: () => scope, reader: { isOver: () => false } } as unknown as RaceClient,
+      source: new RequestSource(operations, rngOf(seed)),
+      operations,
+      wanted: [seal],
+      freshSlots: new Set(),
+      rng: rngOf(seed),
+    });
+    expect(episode?.steps.map(({ operation }) => operation)).toContain('seal');
+  }
 });

@@ -20,6 +20,8 @@ export interface Episode {
   readonly steps: readonly RaceRequest[];
   /** Some reads of each operation, which were not sent. */
   readonly reads: readonly ApiRequest[];
+  /** The operations that were accepted only at the end of their workflow. Few episodes have them. */
+  readonly rare?: ReadonlySet<string>;
 }
 
 export interface EpisodeOptions {
@@ -50,6 +52,7 @@ export async function generateEpisode(options: EpisodeOptions): Promise<Episode 
   await source.forgetObjects(writer.send);
   const writes = options.operations.filter(({ isRead }) => !isRead);
   const queue = [...wanted];
+  const rare = new Set<string>();
   for (let turn = 0; turn < maxTurns && writer.countWrites() < maxWrites; turn++) {
     if (writer.hasMetSilence || client.reader.isOver()) break;
     // The source's own choice creates the objects that the wanted writes need.
@@ -57,15 +60,16 @@ export async function generateEpisode(options: EpisodeOptions): Promise<Episode 
     const operation = isDirected ? queue.shift() : undefined;
     if (await source.write(writer.send, operation, maxRetries)) continue;
     if (operation === undefined) continue;
-    // Descriptions list the steps of a workflow in their order, such as those of an upload in parts.
-    const end = writes.indexOf(operation) + 1;
-    for (const each of writes.slice(Math.max(0, end - workflowLength), end))
-      if (!isDeletion(each) || each === operation)
-        await source.write(writer.send, each, maxRetries);
+    // Descriptions list the steps of a workflow in their order, such as those of an upload in parts. Their examples
+    // fit each other, as a checksum fits a content, and other values would not.
+    const at = writes.indexOf(operation);
+    for (const each of writes.slice(Math.max(0, at + 1 - workflowLength), at))
+      if (!isDeletion(each)) await source.writeExample(writer.send, each, maxRetries);
+    if (await source.writeExample(writer.send, operation, maxRetries)) rare.add(operation.name);
   }
   if (writer.hasMetSilence) return undefined;
   const reads = source.drawReads().map((read) => ({ ...read, args: writer.rename(read) }));
-  return { steps: writer.steps, reads };
+  return { steps: writer.steps, reads, rare };
 }
 
 function isEntityTag({ $from: path }: Reference): boolean {

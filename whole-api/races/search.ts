@@ -17,6 +17,8 @@ const attemptCounts = { virtual: { holds: 8, starts: 2 }, real: { holds: 0, star
 /** A second turn has other values and other points. The races of a small API end after that. */
 const maxTurnsPerKind = 2;
 const pairsPerEpisode = 6;
+/** The favor for each request of a pair that needed a workflow. Much more would spend an episode on that request. */
+const rareFavor = 4;
 const maxIdleEpisodes = 3;
 /** A time with a resolution of one second shows as noise only after this long. */
 export const noiseGapMs = 1100;
@@ -96,7 +98,9 @@ export class Search {
         const rank = Math.min(...same.map((each) => each.rank));
         // An operation that needs a rare state may have no other chance.
         const operations = same[0]?.operations ?? [];
-        const factor = operations.some((name) => this.#countTurns(name) === 0) ? 0.5 : 1;
+        const untried = operations.filter((name) => this.#countTurns(name) === 0);
+        const rare = untried.filter((name) => episode.rare?.has(name));
+        const factor = (untried.length > 0 ? 0.5 : 1) / rareFavor ** rare.length;
         const priority = drawPriority({ kind, rank }, this.#client.run.test.plan.seed);
         return { same, cost: this.#countTurns(kind) + factor * priority };
       })

@@ -7,8 +7,15 @@ import {
   isAccepted,
 } from '../../core/api/description.ts';
 import type { Rng } from '../../core/math/rng.ts';
-import { ArgumentSource, type Draft, pickWeighted, replaceAt } from './arguments.ts';
+import {
+  ArgumentSource,
+  type Draft,
+  type DrawnLeaf,
+  pickWeighted,
+  replaceAt,
+} from './arguments.ts';
 import { KnownValues } from './known-values.ts';
+import { isInventedName } from './literals.ts';
 import { listsParentOf, selectLookups } from './lookups.ts';
 
 /** Sends a request, and resolves with its ID and its answer. */
@@ -118,6 +125,15 @@ export class RequestSource {
     }
     await this.#vary(draft, send);
     return true;
+  }
+
+  /** Sends a write with the values of its examples, and no variation. Resolves with whether it was accepted. */
+  async writeExample(send: Send, operation: ApiOperation, maxRetries: number): Promise<boolean> {
+    for (let turn = 0; turn <= maxRetries && this.#weights.has(operation); turn++) {
+      const draft = restoreExamples(this.#arguments.draw(operation, 0));
+      if (await this.#send(draft, send, true)) return true;
+    }
+    return false;
   }
 
   /** Sends a few accepted operations with a large number. If that is a lifetime, a long pause visibly shortens it. */
@@ -319,6 +335,24 @@ export function isDeletion({ name }: Pick<ApiOperation, 'name'>): boolean {
 
 function countParents({ path }: ApiOperation): number {
   return path.filter((segment) => segment.includes('{}')).length;
+}
+
+/** Values that may name an object remain. No choice is scored, because the answer is not one to the drawn values. */
+function restoreExamples(draft: Draft): Draft {
+  const isKept = ({ place: { path }, shape, known, literal }: DrawnLeaf): boolean => {
+    const mayBeName =
+      known !== undefined || (typeof literal === 'string' && isInventedName(literal, false));
+    const isField = path.length > 1;
+    return shape.examples?.[0] === undefined || path[0] === 'params' || (isField && mayBeName);
+  };
+  const args = draft.leaves
+    .filter((leaf) => !isKept(leaf))
+    .reduce(
+      (all, { place, shape }) => replaceAt(all, place.path, shape.examples?.[0] ?? null),
+      draft.args,
+    );
+  const leaves = draft.leaves.filter(isKept);
+  return { ...draft, args, leaves, scores: [], identifiers: [], fields: [] };
 }
 
 function toRequest({ operation, args }: Draft): ApiRequest {
