@@ -67,9 +67,12 @@ it('the shortest failing run of an experiment is the example, and can confirm a 
   const { plan } = JSON.parse(read(path, 'test.json')) as { plan: Plan };
   expect(plan.cut).toBeDefined();
   expect(summary.bugs[0]).not.toHaveProperty('otherExamples');
-  expect((await json<CampaignSummary>('merge', summary.path)).bugs).toMatchObject([
-    { example: { path: expect.stringContaining(path) as string } },
-  ]);
+  const { reason } = summary.bugs[0]!.example!;
+  expect(summary.failures).toMatchObject([{ examples: [{ path, reason }] }]);
+  expect(await json<CampaignSummary>('merge', summary.path)).toMatchObject({
+    bugs: [{ example: { path: expect.stringContaining(path) as string } }],
+    failures: [{ examples: [{ reason }] }],
+  });
   expect(realpathSync(join(directory, 'cut/latest'))).toBe(resolve(directory, path));
   expect((await json<ReplayResult>('replay', path)).notes).toEqual([
     'the same history, byte for byte',

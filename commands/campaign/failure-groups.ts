@@ -11,8 +11,8 @@ export interface FailureGroups {
   sizeOf(run: Pick<ResultLine, 'outcome' | 'kind'>): number;
   /** Whether this run is the first to have one of its other findings. */
   hasNewFinding(line: ResultLine): boolean;
-  /** Records where a run was saved. A saved run is always listed as an example. */
-  saved(line: ResultLine, path: string): void;
+  /** Records where a run was saved, which makes it an example. A shortened run has a `reason` of its own. */
+  saved(line: ResultLine, path: string, reason?: string): void;
   /** Returns the directory of the smallest invalid run that has been saved. */
   findSmallestSavedFailure(): string | undefined;
   /**
@@ -42,7 +42,12 @@ interface GroupState {
   readonly excuse: string | undefined;
   count: number;
   smallest: ResultLine[];
-  readonly saved: Map<ResultLine, string>;
+  readonly saved: Map<ResultLine, SavedExample>;
+}
+
+interface SavedExample {
+  readonly path: string;
+  readonly reason: string | undefined;
 }
 
 export function createFailureGroups(): FailureGroups {
@@ -55,7 +60,7 @@ export function createFailureGroups(): FailureGroups {
       excuse,
       count: 0,
       smallest: [],
-      saved: new Map<ResultLine, string>(),
+      saved: new Map<ResultLine, SavedExample>(),
     };
     groups.set(key, group);
     return group;
@@ -81,12 +86,12 @@ export function createFailureGroups(): FailureGroups {
         ({ status, kind, excuse }) =>
           status !== 'warning' && getGroup(status, kind, excuse).count === 1,
       ),
-    saved(line, path) {
-      for (const group of listGroupsOf(line)) group.saved.set(line, path);
+    saved(line, path, reason) {
+      for (const group of listGroupsOf(line)) group.saved.set(line, { path, reason });
     },
     findSmallestSavedFailure() {
       const saved = select('invalid').flatMap((group) => [...group.saved]);
-      return saved.sort(([one], [other]) => bySize(one, other))[0]?.[1];
+      return saved.sort(([one], [other]) => bySize(one, other))[0]?.[1].path;
     },
     list: (outcomes, commandOf) =>
       outcomes.flatMap((outcome) =>
@@ -116,10 +121,10 @@ function describeGroup(group: GroupState, commandOf: CommandOf): Omit<Group, 'ou
     return {
       combination: line.combination,
       seed: line.seed,
-      reason: other?.reason ?? line.reason ?? '',
+      reason: other?.reason ?? saved.get(line)?.reason ?? line.reason ?? '',
       operations: sizeOf(line),
       command: commandOf(line),
-      path: saved.get(line) ?? null,
+      path: saved.get(line)?.path ?? null,
       stack: other === undefined ? (line.stack ?? null) : null,
     };
   });

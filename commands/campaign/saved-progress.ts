@@ -47,7 +47,9 @@ export function restoreProgress(
   const groups = createFailureGroups();
   const firsts = new Map<number, ResultLine>();
   const savedRuns = new Map<string, SavedLine>();
+  const shortenedReasons = new Map<string, string | undefined>();
   for (const each of saved) {
+    if (each.shortened !== undefined) shortenedReasons.set(each.path, each.shortened.reason);
     if (each.replacesWhole === true) bugs.markWholeRemoved(each);
     if (each.shortened === undefined) savedRuns.set(runKey(each), each);
     else bugs.markShortened(each, each.shortened, each.path);
@@ -66,7 +68,7 @@ export function restoreProgress(
     const { path, hasDiffered } = savedRuns.get(runKey(line)) ?? {};
     if (hasDiffered === true) tally.addUnrepeatedRun();
     else if (path !== undefined) {
-      groups.saved(line, path);
+      groups.saved(line, path, shortenedReasons.get(path));
       bugs.markSaved(line, path);
     }
     if (line.gap === undefined && !firsts.has(combination)) firsts.set(combination, line);

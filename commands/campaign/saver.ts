@@ -170,18 +170,19 @@ export class FailureSaver implements AsyncDisposable {
 
   /**
    * Removes a whole run that its shortened ones have replaced as the example of every bug. Resolves with whether it
-   * has. A run from before a resume stays, because a summary may have named it.
+   * has. A run from before a resume stays, because a summary may have named it, and so does one of several that
+   * `--save` asks for.
    */
   async removeWhole(line: ResultLine, path: string): Promise<boolean> {
-    const { bugs, groups } = this.#options;
+    const { bugs, groups, each: wanted } = this.#options;
     const examples = bugs.listGroups().flatMap(({ saved }) => saved.slice(0, 1));
-    const [, shortened] = examples.find(([each]) => each.whole?.line === line) ?? [];
-    const isNeeded = examples.some(([, each]) => each === path);
+    const [occurrence, shortened] = examples.find(([each]) => each.whole?.line === line) ?? [];
+    const isNeeded = wanted > 1 || examples.some(([, each]) => each === path);
     if (shortened === undefined || isNeeded || !this.wholeRuns.has(path)) return false;
     const { combination, seed } = line;
     this.#journal.append({ combination, seed, path: shortened, replacesWhole: true });
     bugs.markWholeRemoved(line);
-    groups.saved(line, shortened);
+    groups.saved(line, shortened, occurrence?.bug.reason);
     this.#drafts.delete(path);
     await this.#publish();
     await removeOwnDirectory(path);
