@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hasSkippedAhead } from './skipped-numbers.ts';
+import { findRenumbered, hasSkippedAhead } from './skipped-numbers.ts';
 
 it.for([
   ['an identifier with a gap', [4, 5], 6, 34, true],
@@ -14,3 +14,23 @@ it.for([
 ] as const)('tells a gap from a change: %s', ([, earlier, before, after, expected]) => {
   expect(hasSkippedAhead({ field: 'id', before, after }, earlier)).toBe(expected);
 });
+
+it.for([
+  [2, 34, true],
+  ['2', '34', true],
+  [2, 2, false],
+  [34, 2, false],
+  [7_341_022_118, 7_341_022_905, false],
+  ['a', 'b', false],
+] as const)(
+  'an identifier %j that is %j with faults was renumbered: %s',
+  ([own, other, expected]) => {
+    const answer = (id: string | number) => ({
+      exchanges: new Map([
+        [1, { text: '', command: [], answers: [{ status: 201, body: { id } }] }],
+      ]),
+    });
+    const found = findRenumbered([{ $from: [1, 'body', 'id'] }], answer(other), answer(own));
+    expect(found !== undefined).toBe(expected);
+  },
+);

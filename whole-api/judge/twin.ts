@@ -8,7 +8,7 @@ import { parseTime } from '../../checkers/noise.ts';
 import { type ApiAnswer, isUnavailable } from '../../core/api/description.ts';
 import { type ScriptedRequest, type Step, listWrites } from '../../core/api/script.ts';
 import type { Json } from '../../core/json.ts';
-import type { Difference, Transcript } from '../observations/transcript.ts';
+import { type Difference, type Transcript, listReferences } from '../observations/transcript.ts';
 import type { Controls } from './controls.ts';
 import {
   type Finding,
@@ -18,7 +18,7 @@ import {
   isWhole,
   nameFault,
 } from './finding.ts';
-import { hasSkippedAhead } from './skipped-numbers.ts';
+import { findRenumbered, hasSkippedAhead } from './skipped-numbers.ts';
 import { keepEssential, listStepsBefore, shrinkSteps, toPause } from './steps.ts';
 
 /** By how much each twin stretches its pauses. All must agree, so more of them rule out more chance. */
@@ -190,6 +190,7 @@ function compareRuns(
     ...known,
     noises: [learnNoise([...groups.slice(0, comparable.length).flat(), ...earlier])],
   };
+  const { at: renumberedAt = Infinity, gap } = locateRenumbering(faulty[0], twins[0]) ?? {};
   const divergences: Divergence[] = [];
   let hasCompared = false;
   for (const [at, { step, request, isLater }] of comparable.entries()) {
@@ -212,10 +213,26 @@ function compareRuns(
     const skipped = differences.find((each) => hasSkippedAhead(each, listEarlier(each.field)));
     if (skipped !== undefined) return { divergences, gap: { operation, field: skipped.field } };
     const [found] = differences;
-    if (found !== undefined)
-      divergences.push({ ...found, request, step, answers: [expected, actual] });
+    if (found === undefined) continue;
+    if (at > renumberedAt) return { divergences, gap };
+    divergences.push({ ...found, request, step, answers: [expected, actual] });
   }
   return hasCompared ? { divergences } : 'incomparable';
+}
+
+/** Finds the first request that has returned a higher identifier than in the twin, if a later one refers to that. */
+function locateRenumbering(
+  faulty: Transcript,
+  twin: Transcript | undefined,
+): { readonly at: number; readonly gap: Comparison['gap'] } | undefined {
+  const requests = faulty.steps.flatMap(listRequests);
+  const references = requests.flatMap(({ args }) => listReferences(args));
+  const byOrigin = Map.groupBy(references, ({ $from: [id] }) => id);
+  for (const [at, { id, operation }] of requests.entries()) {
+    const found = twin && findRenumbered(byOrigin.get(id) ?? [], faulty, twin);
+    if (found !== undefined) return { at, gap: { operation, field: String(found.$from.at(-1)) } };
+  }
+  return undefined;
 }
 
 function listAnswers(runs: readonly Transcript[], { id }: ScriptedRequest): ApiAnswer[] {
