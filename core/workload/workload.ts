@@ -50,7 +50,7 @@ export interface Workload {
    * must stay numbers, as amounts must.
    */
   readonly values?: 'registers' | 'entries' | 'items' | 'elements';
-  /** @internal Whether it checks what each node shows, so that every node gets a client by default. Default: false. */
+  /** Whether it checks what each node shows, so that every node gets a client by default. Default: false. */
   readonly asksEveryNode?: boolean;
   /** A campaign adds the workloads with a higher priority first, so give it to those that check more. Default: 0. */
   readonly priority?: number;
@@ -195,7 +195,6 @@ export interface WorkloadDefinition extends Partial<
     | 'checker'
     | 'checkerSpec'
     | 'dialect'
-    | 'asksEveryNode'
     | 'hasCustomOperations'
     | 'hasCustomGenerator'
     | 'hasCustomChecker'
