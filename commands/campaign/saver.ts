@@ -141,20 +141,20 @@ export class FailureSaver implements AsyncDisposable {
     { line, bug, bugNumber }: Occurrence,
     { cut, experiment }: ShortestRun,
   ): Promise<boolean> {
-    const { pool, bugs } = this.#options;
+    const { pool, bugs, timeLimit } = this.#options;
     const { shownAs, ...own } = experiment;
     const saved = await pool.save(
       { ...this.#planFor(line), cut },
       { ...this.#target, isDraft: true },
     );
-    // Nothing is lost without this run, because the whole one remains the example.
-    if (saved.path === null) return false;
+    // If the campaign has given this run up, nothing is lost, because the whole one remains the example.
+    if (saved.path === null && timeLimit.signal.aborted) return false;
     this.problems.push(...saved.problems.map((problem) => `seed ${line.seed}: ${problem}`));
     const shown = saved.secondRun === undefined ? [] : listDigestBugs(saved.secondRun);
     const at =
       saved.whole?.bugs.findIndex((each) => each.summary === shownAs && isSameBug(each, bug)) ?? -1;
     const { title, reason } = shown[at] ?? {};
-    if (title === undefined || reason === undefined) return false;
+    if (saved.path === null || title === undefined || reason === undefined) return false;
     const shortened = { wholeNumber: bugNumber, bugNumber: at + 1, title, reason };
     this.#journal.append({
       combination: line.combination,

@@ -198,6 +198,11 @@ function describeProblem(
   // A violation stands however long the run was, but a lack of evidence may be due to its early end.
   const addition = valid === 'unknown' ? (outOfMemory ?? null) : divergence;
   const problem = addition === null ? summary : `${summary}; ${addition}`;
+  return mentionOutside(problem, outside);
+}
+
+/** Says first if the run has had faults that the system does not claim to survive. */
+export function mentionOutside(problem: string, outside: Execution['outside']): string {
   return outside.length === 0 ? problem : `outside assumptions (${outside.join(', ')}): ${problem}`;
 }
 

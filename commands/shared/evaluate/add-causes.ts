@@ -6,6 +6,7 @@ import { findExposure, findLoggedLines } from '../../../diagnosis/bugs/exposure.
 import { classifyFailure, getFailureSignature } from '../../../diagnosis/failure-kind.ts';
 import { findCauses } from '../../../diagnosis/causes.ts';
 import type { Execution } from '../../../runner/execution.ts';
+import { mentionOutside } from '../../../runner/verdict/evaluate.ts';
 import { readLabelNs } from '../../../runner/logs/line-times.ts';
 import { getNemeses } from '../../../plan/registry/parts.ts';
 import type { History } from '../../../core/history/history.ts';
@@ -55,7 +56,10 @@ export function addCauses(
     findFollowedCause(judged, savedFacts) ?? listBugs(judged)[0]?.cause;
   const explained = explain(results);
   const led = leadWithBug(explained, findSubject(explained));
-  const told = led === explained ? explained : explain(led);
+  const told =
+    led === explained
+      ? explained
+      : explain({ ...led, reason: mentionOutside(led.reason, execution.outside) });
   return mentionOrigin(told, findSubject(told), history);
 }
 
