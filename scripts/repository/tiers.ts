@@ -118,6 +118,7 @@ export const beyondGate: readonly string[] = [
   ...listFiles('long', [
     'whole-api/judge/examine',
     'whole-api/judge/races',
+    'whole-api/judge/twin',
     'commands/shared/explain/explain-run',
     'commands/library',
     'commands/replay/distance',

@@ -81,13 +81,11 @@ interface ControlOutcomes {
   readonly crash: 'same' | 'incomparable' | undefined;
 }
 
-function listGapEntries(twin: TwinExamination | undefined): RecordEntry[] {
-  if (twin?.kind !== 'same' || twin.gap === undefined) return [];
-  const { operation, field } = twin.gap;
-  const reason = `${field || 'the answer'} of ${operation} skipped ahead after a fault, as a sequence may`;
-  return [
-    createUntried('comparing the last answers with a run without faults', reason, 'declaration'),
-  ];
+function listGuessEntries(twin: TwinExamination | undefined): RecordEntry[] {
+  if (twin?.kind !== 'same' || twin.guesses === 0) return [];
+  const name = 'comparing the requests that guess an identifier with a run without faults';
+  const reason = 'a fault made a sequence skip numbers, so they name other objects there';
+  return [createUntried(name, reason, 'declaration')];
 }
 
 /** Has an entry for each comparison. A run owes every one that its faults and its nodes allow. */
@@ -126,7 +124,7 @@ export function listComparisonEntries(
     twin === undefined
       ? createUntried(twinName, whyNoTwin, 'declaration')
       : owe(twinName, twin.kind !== 'incomparable', whyNoComparison),
-    ...listGapEntries(twin),
+    ...listGuessEntries(twin),
     crash === undefined
       ? createUntried(
           crashName,

@@ -127,12 +127,6 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     expect(saved.results.reason).toMatch(/later answer of POST \/tickets .*: number is/);
   });
 
-  it('passes a sequence that skips numbers after a restart, and says what that left out', async () => {
-    const { run: saved } = await simulate(defineTickets(['skips']), 'kill:all');
-    expect(saved.results.valid).toBe('valid');
-    expect(JSON.stringify(saved.results.exercised)).toContain('number of POST /tickets skipped');
-  });
-
   it('finds a service that only answers with errors after a restart', async () => {
     const { run: saved } = await findFailure('broken', 'kill:all');
     expect(saved.results.reason).toMatch(

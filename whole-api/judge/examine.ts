@@ -145,6 +145,10 @@ async function examineFaults(
       : `not again on new processes${why}`;
     return { verdict: createDoubt(seen, ending), record };
   }
+  if (ofTwin?.kind === 'higher') {
+    const ending = 'was only higher than without faults, as a sequence with a gap would be';
+    return { verdict: createDoubt(ofTwin, ending), record };
+  }
   if (ofCrash === 'incomparable' || (ofTwin?.kind === 'incomparable' && controls.hasProblem())) {
     const subject = crash === undefined ? 'the answers after a fault' : 'the state after a crash';
     const summary = `${subject} could not be compared${why}`;

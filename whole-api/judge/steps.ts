@@ -20,6 +20,34 @@ export function listStepsBefore({ steps }: Transcript, id: number): readonly Ste
   );
 }
 
+/** Lists the requests of a step, apart from those of a survey and the reads after a crash. */
+export function listRequests(step: Step): readonly ScriptedRequest[] {
+  if (step.kind === 'compare') return step.reads;
+  return step.kind === 'lookup' ? [step] : listWrites([step]);
+}
+
+/** The step with the first fault belongs to the first part, because its transcript has the answers before that fault. */
+export function splitAtFirstFault({
+  steps,
+  faults,
+}: Pick<Transcript, 'steps' | 'faults'>): [before: Step[], after: Step[]] {
+  const at = steps.findIndex(({ kind, id }) => kind === 'compare' && faults.has(id));
+  const end = at < 0 ? steps.length : at + 1;
+  return [steps.slice(0, end), steps.slice(end)];
+}
+
+/** Removes some requests, and the writes that refer to their answers. */
+export function removeRequests(
+  steps: readonly Step[],
+  requests: readonly ScriptedRequest[],
+): Step[] {
+  const ids = new Set(requests.map(({ id }) => id));
+  const isKept = ({ id }: Pick<Step, 'id'>): boolean => !ids.has(id);
+  return removeOrphans(steps.filter(isKept)).map((step) =>
+    step.kind === 'compare' ? { ...step, reads: step.reads.filter(isKept) } : step,
+  );
+}
+
 /** Leaves out what should not matter: the survey, the reads, and the writes that were not accepted. */
 export function keepEssential(steps: readonly Step[], transcript: Transcript): Step[] {
   return steps.flatMap((step): Step | [] => {

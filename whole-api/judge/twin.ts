@@ -3,12 +3,10 @@
 //
 // Twins have other seeds and other pauses, and one is restarted while it is empty. What differs between them
 // is generated, or depends on time or on a position in a log.
-import { type Masks, learnNoise, listDifferences, listValues } from '../observations/answers.ts';
-import { parseTime } from '../../checkers/noise.ts';
-import { type ApiAnswer, isUnavailable } from '../../core/api/description.ts';
+import type { Masks } from '../observations/answers.ts';
 import { type ScriptedRequest, type Step, listWrites } from '../../core/api/script.ts';
-import type { Json } from '../../core/json.ts';
-import { type Difference, type Transcript, listReferences } from '../observations/transcript.ts';
+import type { Transcript } from '../observations/transcript.ts';
+import { type Divergence, compareRuns, findUnsteadyWrite, listCompared } from './compare-runs.ts';
 import type { Controls } from './controls.ts';
 import {
   type Finding,
@@ -18,8 +16,14 @@ import {
   isWhole,
   nameFault,
 } from './finding.ts';
-import { findRenumbered, hasSkippedAhead } from './skipped-numbers.ts';
-import { keepEssential, listStepsBefore, shrinkSteps, toPause } from './steps.ts';
+import {
+  keepEssential,
+  listStepsBefore,
+  removeRequests,
+  shrinkSteps,
+  splitAtFirstFault,
+  toPause,
+} from './steps.ts';
 
 /** By how much each twin stretches its pauses. All must agree, so more of them rule out more chance. */
 const pauseFactors = [1, 1.5, 0.5, 1, 2];
@@ -33,82 +37,101 @@ const screeningTwins = 3;
 const faultyRuns = 4;
 /** Each costs a search of dozens of runs. */
 const maxSearches = 3;
-
-interface Divergence extends Difference {
-  readonly request: ScriptedRequest;
-  readonly step: Step;
-  readonly answers: readonly [ofTwin: ApiAnswer, afterFault: ApiAnswer];
-}
-
-interface Comparison {
-  readonly divergences: readonly Divergence[];
-  /** The first number that has skipped ahead. Later requests then name other objects, and are not compared. */
-  readonly gap?: Readonly<Record<'operation' | 'field', string>> | undefined;
-}
+/** Without its guesses, a run may have other numbers, and therefore other guesses. */
+const maxRunsWithoutGuesses = 2;
 
 export type TwinExamination =
-  | { readonly kind: 'same'; readonly gap: Comparison['gap'] }
+  /** `guesses` counts the requests that were left out, because they would name other objects in the twin. */
+  | { readonly kind: 'same'; readonly guesses: number }
   /** `write` is the operation that has ruled the comparison out, unless a twin has failed. */
   | { readonly kind: 'incomparable'; readonly write: string | undefined }
   | { readonly kind: 'finding'; readonly finding: Finding }
-  /** All twins agree on another answer, but the run's own has not recurred. */
-  | { readonly kind: 'unexplained'; readonly operation: string; readonly field: string };
+  /** All twins agree on another answer, but the run's own has not recurred, or has only a higher number. */
+  | {
+      readonly kind: 'unexplained' | 'higher';
+      readonly operation: string;
+      readonly field: string;
+    };
+
+/** The run has diverged from its twins only after one of these requests, which is then no evidence. */
+interface Guessed {
+  readonly kind: 'guessed';
+  readonly requests: readonly ScriptedRequest[];
+}
 
 /** Whether a request has followed a fault. The reads that a step repeats after its own fault are compared there. */
-export function hasLaterRequest({ steps, faults }: Transcript): boolean {
-  const firstFault = steps.findIndex(({ kind, id }) => kind === 'compare' && faults.has(id));
-  return (
-    firstFault >= 0 && steps.slice(firstFault + 1).some((step) => listRequests(step).length > 0)
-  );
+export function hasLaterRequest(transcript: Transcript): boolean {
+  const [, later] = splitAtFirstFault(transcript);
+  return later.some((step) => listCompared(step).length > 0);
 }
 
-function listRequests(step: Step): readonly ScriptedRequest[] {
-  return step.kind === 'compare' ? step.reads : listWrites([step]);
-}
-
+/** If renumbered objects give some requests another meaning in the twin, the run is repeated without those. */
 export async function examineTwin(
   transcript: Transcript,
   controls: Controls,
 ): Promise<TwinExamination> {
+  let run: Transcript | undefined = transcript;
+  let guesses = 0;
+  for (let turn = 0; run !== undefined; turn++) {
+    const result = await examineRun(run, controls);
+    if (result.kind === 'same') return { ...result, guesses };
+    if (result.kind !== 'guessed') return result;
+    if (turn === maxRunsWithoutGuesses) break;
+    guesses += result.requests.length;
+    run = await controls.run(removeRequests(run.steps, result.requests));
+  }
+  return { kind: 'incomparable', write: undefined };
+}
+
+async function examineRun(
+  transcript: Transcript,
+  controls: Controls,
+): Promise<TwinExamination | Guessed> {
   const twins: Transcript[] = [];
   let { masks } = controls;
-  let gap: Comparison['gap'];
+  let otherwise: TwinExamination = { kind: 'same', guesses: 0 };
   /** Adds twins for as long as a divergence survives them. */
-  const screen = async (count: number): Promise<Divergence | 'same' | 'incomparable'> => {
+  const screen = async (count: number): Promise<Divergence | TwinExamination | Guessed> => {
     for (;;) {
       const compared = twins.length === 0 ? undefined : compareRuns([transcript], twins, masks);
-      if (compared === 'incomparable') return compared;
-      gap = compared?.gap;
+      if (compared === 'incomparable') return explainIncomparable([transcript, ...twins]);
       const open = compared?.divergences;
       const [found] = open ?? [];
+      const { guesses = [] } = compared ?? {};
+      const outcome =
+        guesses.length > 0 ? ({ kind: 'guessed', requests: guesses } as const) : found;
       if (open !== undefined && (found === undefined || twins.length >= count))
-        return found ?? 'same';
+        return outcome ?? otherwise;
       const repeated =
         open === undefined || controls.isSimulated ? transcript : focusOn(open, transcript);
       const twin = await runTwin(repeated, twins.length, controls);
-      if (twin === undefined) return found ?? 'incomparable';
+      if (twin === undefined) return outcome ?? explainIncomparable([transcript, ...twins]);
       twins.push(twin);
     }
   };
-  for (let searches = 0; ; searches++) {
+  for (let searches = 0; ;) {
     const wanted = await screen(screeningTwins);
-    if (wanted === 'same') return { kind: wanted, gap };
-    if (wanted === 'incomparable') {
-      const runs = [transcript, ...twins];
-      const write = listWrites(transcript.steps).find((each) =>
-        isUnsteady(listAnswers(runs, each)),
-      );
-      return { kind: wanted, write: write?.operation };
-    }
+    if ('kind' in wanted) return wanted;
     const { request, field } = wanted;
-    const unexplained = { kind: 'unexplained', operation: request.operation, field } as const;
-    if (searches === maxSearches) return unexplained;
+    const place = { operation: request.operation, field };
+    // No experiment tells a sequence with a gap from a count that is too high. The other answers may show more.
+    if (wanted.mayHaveSkipped) {
+      otherwise = { kind: 'higher', ...place };
+      masks = leaveOut(wanted, masks);
+      continue;
+    }
+    const unexplained = { kind: 'unexplained', ...place } as const;
+    if (searches++ === maxSearches) return unexplained;
     controls.suspect(describeDifference(request.operation, field));
     const result = await confirm({ transcript, twins, wanted, masks }, controls);
     if (typeof result === 'object') return { kind: 'finding', finding: result };
     if (result === 'process') masks = leaveOut(wanted, masks);
     else if (isSame(await screen(pauseFactors.length), wanted)) return unexplained;
   }
+}
+
+function explainIncomparable(runs: readonly [Transcript, ...Transcript[]]): TwinExamination {
+  return { kind: 'incomparable', write: findUnsteadyWrite(runs)?.operation };
 }
 
 /** Leaves out the reads that have agreed with every twin, and the steps after the last divergence. */
@@ -123,10 +146,11 @@ function focusOn(open: readonly Divergence[], transcript: Transcript): Transcrip
 }
 
 function isSame(
-  found: Divergence | string | undefined,
+  found: Divergence | TwinExamination | Guessed | undefined,
   { request, field }: Divergence,
 ): found is Divergence {
-  return typeof found === 'object' && found.request.id === request.id && found.field === field;
+  if (found === undefined || 'kind' in found) return false;
+  return found.request.id === request.id && found.field === field;
 }
 
 function leaveOut({ request: { operation }, field }: Divergence, masks: Masks): Masks {
@@ -159,94 +183,6 @@ function runTwin(
     ];
   });
   return controls.run([...age, ...steps], { seedOffset: 1 + turn });
-}
-
-/** Lists the answers after a fault in which the faulty runs agree, the twins agree, and the two differ. */
-function compareRuns(
-  faulty: readonly [Transcript, ...Transcript[]],
-  twins: readonly Transcript[],
-  known: Masks,
-  others: readonly Transcript[] = [],
-): Comparison | 'incomparable' {
-  const [{ steps, faults }] = faulty;
-  const firstFault = steps.findIndex(({ kind, id }) => kind === 'compare' && faults.has(id));
-  const entries = steps.flatMap((step, at) =>
-    listRequests(step).map((request) => ({ step, request, isLater: at > firstFault })),
-  );
-  const groups = entries.map(({ request, isLater }) =>
-    (isLater ? [faulty, twins] : [[...faulty, ...twins]]).map((runs) => ({
-      operation: request.operation,
-      answers: listAnswers(runs, request),
-    })),
-  );
-  // After a write that went another way by chance, or got no answer, the states may differ.
-  const end = entries.findIndex(
-    ({ step }, at) =>
-      step.kind === 'write' && groups[at]?.some(({ answers }) => isUnsteady(answers)),
-  );
-  const comparable = end < 0 ? entries : entries.slice(0, end);
-  const earlier = others.length === 0 ? [] : listRepetitions(others);
-  const masks = {
-    ...known,
-    noises: [learnNoise([...groups.slice(0, comparable.length).flat(), ...earlier])],
-  };
-  const { at: renumberedAt = Infinity, gap } = locateRenumbering(faulty[0], twins[0]) ?? {};
-  const divergences: Divergence[] = [];
-  let hasCompared = false;
-  for (const [at, { step, request, isLater }] of comparable.entries()) {
-    if (!isLater) continue;
-    const { operation } = request;
-    const [expected] = listAnswers(twins, request);
-    const [actual] = listAnswers(faulty, request);
-    if (expected === undefined || actual === undefined || [expected, actual].some(isUnavailable))
-      continue;
-    hasCompared = true;
-    const differences = listDifferences(operation, [expected, actual], masks).filter(
-      ({ before, after }) => [before, after].some((value) => parseTime(value).length === 0),
-    );
-    const listEarlier = (field: string): Json[] =>
-      comparable
-        .slice(0, at)
-        .filter((each) => each.request.operation === operation)
-        .flatMap((each) => listAnswers(twins.slice(0, 1), each.request))
-        .flatMap((answer) => listValues(answer, field));
-    const skipped = differences.find((each) => hasSkippedAhead(each, listEarlier(each.field)));
-    if (skipped !== undefined) return { divergences, gap: { operation, field: skipped.field } };
-    const [found] = differences;
-    if (found === undefined) continue;
-    if (at > renumberedAt) return { divergences, gap };
-    divergences.push({ ...found, request, step, answers: [expected, actual] });
-  }
-  return hasCompared ? { divergences } : 'incomparable';
-}
-
-/** Finds the first request that has returned a higher identifier than in the twin, if a later one refers to that. */
-function locateRenumbering(
-  faulty: Transcript,
-  twin: Transcript | undefined,
-): { readonly at: number; readonly gap: Comparison['gap'] } | undefined {
-  const requests = faulty.steps.flatMap(listRequests);
-  const references = requests.flatMap(({ args }) => listReferences(args));
-  const byOrigin = Map.groupBy(references, ({ $from: [id] }) => id);
-  for (const [at, { id, operation }] of requests.entries()) {
-    const found = twin && findRenumbered(byOrigin.get(id) ?? [], faulty, twin);
-    if (found !== undefined) return { at, gap: { operation, field: String(found.$from.at(-1)) } };
-  }
-  return undefined;
-}
-
-function listAnswers(runs: readonly Transcript[], { id }: ScriptedRequest): ApiAnswer[] {
-  return runs.flatMap(({ exchanges }) => exchanges.get(id)?.answers ?? []);
-}
-
-function isUnsteady(answers: readonly ApiAnswer[]): boolean {
-  return answers.some((each) => isUnavailable(each) || each.status !== answers[0]?.status);
-}
-
-/** Lists the answers of runs with the same steps, by request. */
-function listRepetitions(runs: readonly Transcript[]) {
-  const requests = (runs[0]?.steps ?? []).flatMap(listRequests);
-  return requests.map((each) => ({ operation: each.operation, answers: listAnswers(runs, each) }));
 }
 
 interface Suspicion {

@@ -13,6 +13,8 @@ import { ClusterFailure } from './step-faults.ts';
 export const defaultSettleMs = 10_000;
 /** The time between two reads that show what changes by itself. */
 export const repeatAfterMs = 50;
+/** The progress explains a longer wait between two reads. */
+const maxSilentWaitMs = 1000;
 /** After a pause, each read is repeated this often, so that a random answer shows. */
 const readsAfterPause = 4;
 
@@ -158,7 +160,7 @@ export class Reader {
   ): Promise<ReadDifference[]> {
     const { node, writer, masks, countsAs, waitsFor = () => true } = options;
     const { settleMs = this.getChosenSettleMs() ?? defaultSettleMs } = options;
-    const { recorder } = this.#run;
+    const { recorder, meter } = this.#run;
     const endNs = recorder.nowNs() + 1e6 * settleMs;
     let open = readings
       .filter(({ read }) => !isMasked(read.operation, masks))
@@ -174,7 +176,10 @@ export class Reader {
       }
       open = open.filter((each) => compare(each).length > 0);
       const leftMs = (endNs - recorder.nowNs()) / 1e6;
-      if (leftMs <= 0 || this.isOver() || !open.some((each) => compare(each).some(waitsFor))) break;
+      const awaited = open.find((each) => compare(each).some(waitsFor));
+      if (leftMs <= 0 || this.isOver() || awaited === undefined) break;
+      if (delayMs > maxSilentWaitMs)
+        meter.say(`the answer of ${awaited.read.operation} differs, and may still return`);
       await this.pause(Math.min(delayMs, leftMs));
     }
     // A random answer differs from itself too, whereas a wrong one stays.

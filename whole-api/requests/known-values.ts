@@ -125,6 +125,11 @@ export class KnownValues {
   }
 }
 
+/** Whether the name of a field ends like that of an identifier. */
+export function isIdentifierName(name: string): boolean {
+  return identifierWords.includes(splitWords(name).at(-1) ?? '');
+}
+
 function isIdentifierSource({ words }: Source): boolean {
   return identifierWords.includes(words.at(-1) ?? '');
 }

@@ -11,8 +11,6 @@ is_broken = bug == "broken" and len(tickets) > 0
 caught_up = started + 60 if bug == "slow" and len(tickets) > 0 else 0
 if bug == "counter":
     state["issued"] = len(tickets)
-if bug == "skips" and state["issued"] > 0:
-    state["issued"] += 32
 if bug == "renews":
     for each in tickets.values():
         each["at"] = started
