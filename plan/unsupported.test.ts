@@ -13,3 +13,9 @@ it.each([
   const untried = listUnsupported(plan, getBundledParts('register', 'raft'), {});
   expect(describeOpen(untried).join().includes('--nemesis power')).toBe(expected);
 });
+
+it('does not claim that nobody asked for partitions, since a seed has only some of all faults', () => {
+  const plan = planCommand('register --world sim --nemesis kill');
+  const untried = listUnsupported(plan, getBundledParts('register', 'raft'), {});
+  expect(describeOpen(untried)).toContain('partition (not among the faults that ran)');
+});

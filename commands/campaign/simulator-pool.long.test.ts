@@ -1,4 +1,4 @@
-import { readFileSync, mkdtempDisposableSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -87,6 +87,12 @@ describe('the simulator pool', () => {
       problems: ['the campaign ended before this run was saved'],
     });
     expect(await pool.confirm!(smallPlan(1), createCrashDigest('Error'), target)).toBeUndefined();
+
+    const annotation = { path: store.path, experiments: [], readsStacks: false };
+    const annotate = async () => (await pool.experiments!.annotate(days, annotation)).join();
+    expect(await annotate()).toContain('before its reports were written; dtest report');
+    writeFileSync(join(store.path, 'report.html'), '');
+    expect(await annotate()).toContain('before its reports were updated; dtest report');
   });
 
   it('gives up a run that is no longer wanted, and still saves another', async () => {

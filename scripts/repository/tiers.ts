@@ -171,6 +171,7 @@ export const beyondGate: readonly string[] = [
     'commands/campaign/merge/merge',
     'commands/campaign/queue/queue',
     'commands/campaign/races',
+    'commands/campaign/saver',
     'commands/campaign/simulator-pool',
     'commands/campaign/storage-errors',
     'commands/campaign/unconfirmed',
