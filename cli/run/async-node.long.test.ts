@@ -53,9 +53,14 @@ it('an invariant sees the described state, and the explanation quotes the consol
 });
 
 it('a crash is the headline, not the anomaly that follows it', async () => {
-  const fields = `baseline: false, main(env) { env.serve(() => 'never written'); setTimeout(() => { throw new Error('first'); }, 500); }`;
-  const { reason } = await json(`run -w sim ${briefly} --system`, saveNode('crashing', fields));
-  expect(reason).toMatch(/^n\d threw Error: first/);
+  const fields = `baseline: false, main(env) {
+    if (env.self === 'n1') setTimeout(() => { throw new Error('first'); }, 500);
+    else setTimeout(() => env.serve(() => 'never written'), 600);
+  }`;
+  const file = saveNode('crashing', fields);
+  const { reason, path } = await json(`run -w sim --seed 1 ${briefly} --system`, file);
+  expect(reason).toMatch(/^n1 threw Error: first/);
+  expect(read(path, 'results.json')).toContain('not linearizable');
 });
 
 it.each([

@@ -70,8 +70,11 @@ export function listEvidence(scene: Scene): Evidence[] {
       .filter((each) => each !== own && !checked.some((part) => isFindingOf(each, part)))
       .map((each) => describeFinding(each, scene)),
   ];
-  const getOrder = ({ kind, atNs }: Evidence): number =>
-    kind === 'outage' ? Number.MAX_VALUE : Math.min(atNs, Number.MAX_SAFE_INTEGER);
+  const getOrder = ({ kind, atNs, finding }: Evidence): number => {
+    if (kind === 'outage') return Number.MAX_VALUE;
+    // The witness of an uncaught exception has no time, but its finding does.
+    return Number.isFinite(atNs) ? atNs : (finding?.atNs ?? Number.MAX_SAFE_INTEGER);
+  };
   return all.sort((one, other) => getOrder(one) - getOrder(other));
 }
 

@@ -17,6 +17,7 @@ export function checkExceptions(
     node,
     cause: classifyException(stack),
     summary: `${node} threw ${stack.split('\n')[0] ?? ''}`,
+    ...(Number.isFinite(clockNs) && { atNs: Math.max(0, clockNs - originNs) }),
     ...judge({ kind: 'exception', atNs: clockNs - originNs }, circumstances),
   }));
   return summarizeFindings(exceptionsChecker, findings, {
