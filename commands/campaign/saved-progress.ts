@@ -56,6 +56,7 @@ export function restoreProgress(
   }
   const unconfirmed = new UnconfirmedFailures();
   for (const line of seen) unconfirmed.add(line);
+  const shortenedLines = new Map<string, ResultLine>();
   let wallMs = 0;
   for (const line of lines) {
     const { combination } = line;
@@ -68,11 +69,17 @@ export function restoreProgress(
     const { path, hasDiffered } = savedRuns.get(runKey(line)) ?? {};
     if (hasDiffered === true) tally.addUnrepeatedRun();
     else if (path !== undefined) {
-      groups.saved(line, path, shortenedReasons.get(path));
+      if (shortenedReasons.has(path)) shortenedLines.set(path, line);
+      else groups.saved(line, path);
       bugs.markSaved(line, path);
     }
     if (line.gap === undefined && !firsts.has(combination)) firsts.set(combination, line);
     wallMs += line.wallMs;
+  }
+  // Each shard has shortened a run of its own, but one machine would have kept only the example of each bug.
+  for (const [, path] of bugs.listGroups().flatMap((group) => group.saved.slice(0, 1))) {
+    const line = shortenedLines.get(path);
+    if (line !== undefined) groups.saved(line, path, shortenedReasons.get(path));
   }
   const progress = {
     tally,
