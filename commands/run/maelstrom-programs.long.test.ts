@@ -64,7 +64,7 @@ describe('a Maelstrom program', () => {
   it('that exits by itself is invalid, with its last log lines', async () => {
     const { valid, reason } = await runProgram('echo', 'ending');
     expect(valid).toBe('invalid');
-    expect(reason).toMatch(/stays-up did not hold on n\d .*exited with code 1.*the tenth request/s);
+    expect(reason).toMatch(/^node crash: n\d exited with code 1.*the tenth request/s);
   });
 
   it.each([
