@@ -41,7 +41,7 @@ describe.skipIf(lacksBrowser)('bench-report.html in a browser (skipped without C
     const { page } = await open(report, { width: 1280 });
     expect(await page.locator('h1').textContent()).toContain('slower than raft');
     const box = await page
-      .locator('[data-chart="median-latency-by-throughput"] canvas')
+      .locator('[data-chart="median-latency-by-throughput_no-fault"] canvas')
       .boundingBox();
     expect(box!.y + box!.height).toBeLessThan(800);
   });
@@ -61,11 +61,14 @@ describe.skipIf(lacksBrowser)('bench-report.html in a browser (skipped without C
       page.evaluate(
         `Object.values(Chart.instances).find((each) => each.canvas.closest('[data-chart]').dataset.chart === '${name}').scales.x.max`,
       );
-    const curve = await axisOf('p99-latency-by-throughput');
-    await page.locator('[data-chart="throughput-over-time"]').focus();
+    const curve = await axisOf('p99-latency-by-throughput_no-fault');
+    await page.locator('summary', { hasText: /closed loop$/u }).click();
+    await page.locator('[data-chart="throughput-over-time_no-fault"]').focus();
     await page.keyboard.press('+');
-    expect(await axisOf('throughput-over-time')).toBeLessThan(10);
-    expect(await axisOf('p99-over-time')).toBe(await axisOf('throughput-over-time'));
-    expect(await axisOf('p99-latency-by-throughput')).toBe(curve);
+    expect(await axisOf('throughput-over-time_no-fault')).toBeLessThan(10);
+    expect(await axisOf('p99-over-time_no-fault')).toBe(
+      await axisOf('throughput-over-time_no-fault'),
+    );
+    expect(await axisOf('p99-latency-by-throughput_no-fault')).toBe(curve);
   });
 });
