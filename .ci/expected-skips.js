@@ -85,6 +85,7 @@ const expectations = [
       'systems/custom/compose/',
       'Compose file',
       'prefers a Compose cluster',
+      'has the compiler of this machine',
       'worlds/local/cpu-control.test.ts',
       'worlds/local/namespaces/support.test.ts',
       'worlds/local/network-mode.test.ts',

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
+import { isInstalled } from '../../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { fence, initProject } from '../generate/testing/init-project.ts';
 import { writeWorkflow } from './write-workflow.ts';
@@ -146,7 +147,7 @@ it('creates the virtual environment of the nodes, and says if nothing fills it',
   expect(workflow).toContain('python-version');
 });
 
-it('checks that the runner has the compiler of this machine', async () => {
+it.runIf(isInstalled('cc'))('checks that the runner has the compiler of this machine', async () => {
   const directory = await createRepository('compiler', {
     'package.json': manifest,
     'pnpm-lock.yaml': '',
