@@ -21,6 +21,8 @@ export interface Divergence extends Difference {
   readonly answers: Answers;
   /** Whether it is a number that looks like a sequence with a gap, but that is not known to be an identifier. */
   readonly mayHaveSkipped: boolean;
+  /** Whether its request or an earlier one has a number that may name another object in the twin. */
+  readonly mayFollowGuess: boolean;
 }
 
 interface Comparison {
@@ -65,6 +67,7 @@ export function compareRuns(
   const noise = learnNoise([...comparable.flatMap(({ repetitions }) => repetitions), ...ofOthers]);
   const masks = { ...known, noises: [noise] };
   const renumbering = new Renumbering(run, twin);
+  const [possibleGuess] = renumbering.listPossibleGuesses();
   const divergences: Divergence[] = [];
   let hasCompared = false;
   for (const { step, request } of comparable.filter((each) => later.has(each.step))) {
@@ -77,7 +80,8 @@ export function compareRuns(
     const found = findDifference(request, answers, masks, renumbering);
     if (found === undefined) continue;
     const mayHaveSkipped = renumbering.mayHaveSkipped(request, found);
-    divergences.push({ ...found, request, step, answers, mayHaveSkipped });
+    const mayFollowGuess = possibleGuess !== undefined && possibleGuess.id <= request.id;
+    divergences.push({ ...found, request, step, answers, mayHaveSkipped, mayFollowGuess });
   }
   const parting = (divergences[0] ?? unsteady)?.request;
   const guesses = renumbering.listGuesses();

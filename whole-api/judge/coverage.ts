@@ -82,7 +82,7 @@ interface ControlOutcomes {
 }
 
 function listGuessEntries(twin: TwinExamination | undefined): RecordEntry[] {
-  if (twin?.kind !== 'same' || twin.guesses === 0) return [];
+  if (twin?.kind !== 'same' || twin.lacksGuesses !== true) return [];
   const name = 'comparing the requests that guess an identifier with a run without faults';
   const reason = 'a fault made a sequence skip numbers, so they name other objects there';
   return [createUntried(name, reason, 'declaration')];

@@ -145,8 +145,8 @@ async function examineFaults(
       : `not again on new processes${why}`;
     return { verdict: createDoubt(seen, ending), record };
   }
-  if (ofTwin?.kind === 'higher') {
-    const ending = 'was only higher than without faults, as a sequence with a gap would be';
+  if (ofTwin?.kind === 'gap') {
+    const ending = 'a sequence that skips numbers after a fault may explain that';
     return { verdict: createDoubt(ofTwin, ending), record };
   }
   if (ofCrash === 'incomparable' || (ofTwin?.kind === 'incomparable' && controls.hasProblem())) {

@@ -41,6 +41,8 @@ it.for([
   ['the user in a body', 'POST /notes', { body: { owner: user } }, ['2', '34'], true],
   ['a literal in the gap', 'PUT /users/{id}', { params: { id: '3' } }, [2, 34], true],
   ['a literal before the gap', 'PUT /users/{id}', { params: { id: 1 } }, [2, 34], false],
+  ['a literal as an identifier', 'POST /notes', { body: { userId: 3 } }, [2, 34], true],
+  ['an amount', 'POST /notes', { body: { amount: 3 } }, [2, 34], false],
   ['an equal number', 'PUT /notes/{id}', { params: { id: user } }, [2, 2], false],
   ['a number that fell back', 'PUT /notes/{id}', { params: { id: user } }, [34, 2], false],
   ['a random number', 'PUT /notes/{id}', { params: { id: user } }, [73_410_221, 73_410_229], false],

@@ -88,6 +88,18 @@ export class Renumbering {
    * 2, or the 2 of a user that is sent for a category, finds an object in one run and none in the other.
    */
   listGuesses(): ScriptedRequest[] {
+    return this.#listWithNumber((leaf, path) => {
+      const source = isReference(leaf) ? this.#nameSource(leaf) : '';
+      return path[0] === 'params' || [source, path.at(-1) ?? ''].some(isIdentifierName);
+    });
+  }
+
+  /** Also lists those with such a number in any other field, which may be an `owner` as well as an `amount`. */
+  listPossibleGuesses(): ScriptedRequest[] {
+    return this.#listWithNumber(() => true);
+  }
+
+  #listWithNumber(counts: (leaf: Json, path: readonly string[]) => boolean): ScriptedRequest[] {
     const numbers = [...this.#inTwin, ...this.#afterFault].filter((each) => each < maxGuessable);
     const min = numbers.reduce((one, other) => (other < one ? other : one), maxGuessable);
     const max = numbers.reduce((one, other) => (other > one ? other : one), 0n);
@@ -98,6 +110,7 @@ export class Renumbering {
     const hasGuess = (request: ScriptedRequest): boolean => {
       let isFound = false;
       mapLeaves(request.args, (leaf, path) => {
+        if (!counts(leaf, path)) return leaf;
         isFound ||= isReference(leaf)
           ? this.#follow(leaf).some(isAffected) && !this.#namesOwnKind(leaf, request, path)
           : isAffected(leaf);

@@ -41,14 +41,14 @@ const maxSearches = 3;
 const maxRunsWithoutGuesses = 2;
 
 export type TwinExamination =
-  /** `guesses` counts the requests that were left out, because they would name other objects in the twin. */
-  | { readonly kind: 'same'; readonly guesses: number }
+  /** `lacksGuesses` if requests were left out, because they would name other objects in the twin. */
+  | { readonly kind: 'same'; readonly lacksGuesses?: boolean }
   /** `write` is the operation that has ruled the comparison out, unless a twin has failed. */
   | { readonly kind: 'incomparable'; readonly write: string | undefined }
   | { readonly kind: 'finding'; readonly finding: Finding }
-  /** All twins agree on another answer, but the run's own has not recurred, or has only a higher number. */
+  /** All twins agree on another answer, but the run's own has not recurred, or a gap in a sequence may explain it. */
   | {
-      readonly kind: 'unexplained' | 'higher';
+      readonly kind: 'unexplained' | 'gap';
       readonly operation: string;
       readonly field: string;
     };
@@ -71,13 +71,11 @@ export async function examineTwin(
   controls: Controls,
 ): Promise<TwinExamination> {
   let run: Transcript | undefined = transcript;
-  let guesses = 0;
   for (let turn = 0; run !== undefined; turn++) {
     const result = await examineRun(run, controls);
-    if (result.kind === 'same') return { ...result, guesses };
+    if (result.kind === 'same') return { ...result, lacksGuesses: turn > 0 };
     if (result.kind !== 'guessed') return result;
     if (turn === maxRunsWithoutGuesses) break;
-    guesses += result.requests.length;
     run = await controls.run(removeRequests(run.steps, result.requests));
   }
   return { kind: 'incomparable', write: undefined };
@@ -89,7 +87,7 @@ async function examineRun(
 ): Promise<TwinExamination | Guessed> {
   const twins: Transcript[] = [];
   let { masks } = controls;
-  let otherwise: TwinExamination = { kind: 'same', guesses: 0 };
+  let otherwise: TwinExamination = { kind: 'same' };
   /** Adds twins for as long as a divergence survives them. */
   const screen = async (count: number): Promise<Divergence | TwinExamination | Guessed> => {
     for (;;) {
@@ -116,7 +114,7 @@ async function examineRun(
     const place = { operation: request.operation, field };
     // No experiment tells a sequence with a gap from a count that is too high. The other answers may show more.
     if (wanted.mayHaveSkipped) {
-      otherwise = { kind: 'higher', ...place };
+      otherwise = { kind: 'gap', ...place };
       masks = leaveOut(wanted, masks);
       continue;
     }
@@ -125,7 +123,8 @@ async function examineRun(
     controls.suspect(describeDifference(request.operation, field));
     const result = await confirm({ transcript, twins, wanted, masks }, controls);
     if (typeof result === 'object') return { kind: 'finding', finding: result };
-    if (result === 'process') masks = leaveOut(wanted, masks);
+    if (result === 'gap') otherwise = { kind: result, ...place };
+    if (result !== 'absent') masks = leaveOut(wanted, masks);
     else if (isSame(await screen(pauseFactors.length), wanted)) return unexplained;
   }
 }
@@ -193,11 +192,14 @@ interface Suspicion {
   readonly masks: Masks;
 }
 
-/** Resolves with `process` if the divergence needs no write before the fault, and with `absent` if it does not recur. */
+/**
+ * Resolves with `process` if the divergence needs no write before the fault, and with `absent` if it does not recur.
+ * Resolves with `gap` if even its shrunk steps have a number that may name a renumbered object.
+ */
 async function confirm(
   { transcript, twins, wanted, masks }: Suspicion,
   controls: Controls,
-): Promise<Finding | 'process' | 'absent'> {
+): Promise<Finding | 'process' | 'absent' | 'gap'> {
   const { request, step } = wanted;
   const last: Step =
     step.kind === 'compare'
@@ -239,7 +241,8 @@ async function confirm(
   const lastFault = prefix.findLastIndex(({ kind }) => kind === 'compare');
   if (listWrites(prefix.slice(0, lastFault)).length === 0) return 'process';
   const shown = await compare(prefix, faultyRuns, pauseFactors.length);
-  return shown === undefined ? 'absent' : describe(shown.first, shown.found);
+  if (shown === undefined) return 'absent';
+  return shown.found.mayFollowGuess ? 'gap' : describe(shown.first, shown.found);
 }
 
 function describe(transcript: Transcript, found: Divergence): Finding {

@@ -21,6 +21,8 @@ def create(table, body):
     state["last"][table] += 1
     key = state["last"][table]
     row = {"id": key, "link": f"/{table}/{key}", "text": body.get("text")}
+    if "owner" in body:
+        row["isOwned"] = str(body["owner"]) in state["users"]
     state[table][str(key)] = row
     if table == "users":
         return row
