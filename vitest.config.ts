@@ -2,7 +2,13 @@ import { availableParallelism } from 'node:os';
 import { join, matchesGlob, relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { beyondGate, suites } from './scripts/repository/tiers.ts';
+import {
+  getGateFilter,
+  isGate,
+  listGateFiles,
+  suites,
+  tierTags,
+} from './scripts/repository/tiers.ts';
 
 const toGlob = (suite: string): string => `**/*.${suite}.test.ts`;
 const every = '**/*.test.ts';
@@ -12,7 +18,8 @@ const every = '**/*.test.ts';
 const names = (process.env.DTEST_SUITE ?? 'plain').split(',');
 const chosen = names.map((name) => {
   if (name === 'plain') return { include: [every], exclude: Object.keys(suites).map(toGlob) };
-  if (Object.hasOwn(suites, name)) return { include: [toGlob(name)], exclude: [] };
+  if (Object.hasOwn(suites, name))
+    return { include: isGate ? listGateFiles(name) : [toGlob(name)], exclude: [] };
   throw new Error(
     `expected DTEST_SUITE to be plain, ${Object.keys(suites).join(', ')} or several, got ${name}`,
   );
@@ -47,12 +54,9 @@ class SlowFilesFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     include: chosen.flatMap(({ include }) => include),
-    exclude: [
-      'node_modules/**',
-      'dist/**',
-      ...chosen.flatMap(({ exclude }) => exclude),
-      ...(process.env.DTEST_TIER === 'gate' ? beyondGate : []),
-    ],
+    exclude: ['node_modules/**', 'dist/**', ...chosen.flatMap(({ exclude }) => exclude)],
+    tags: tierTags,
+    ...(isGate && { tagsFilter: [getGateFilter(!names.includes('plain'))] }),
     // Files share a process, because loading the same modules for each took half of the time.
     isolate: false,
     // Node.js loads the modules, as it does for the program: that is several times faster.

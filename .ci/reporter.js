@@ -1,5 +1,6 @@
 // Appends a line of JSON to Vitest's output file for each event, so that a step that is stopped still has a report.
 import { appendFileSync } from 'node:fs';
+import { isLeftOut } from '../scripts/repository/tiers.ts';
 
 export default class LineReporter {
   #path;
@@ -13,6 +14,7 @@ export default class LineReporter {
   }
 
   onTestCaseResult(test) {
+    if (isLeftOut(test)) return;
     const { state, errors } = test.result();
     const name = test.fullName.replaceAll(' > ', ' ');
     this.#append(test.module, { event: 'test', name, state, error: errors?.[0]?.message });

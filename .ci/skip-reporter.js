@@ -1,4 +1,5 @@
 // Ends the output of `npm test` with the tests that were skipped, and the suites that were left out.
+import { isLeftOut } from '../scripts/repository/tiers.ts';
 import { findSkipReason } from './expected-skips.js';
 
 /** What a machine may lack, by the path of the test file. CI has all of it. */
@@ -54,6 +55,7 @@ export default class SkipReporter {
 }
 
 function explainSkip(test) {
+  if (isLeftOut(test)) return 'They are in the second tier. .ci/run all runs them.';
   const path = test.module.relativeModuleId;
   const title = `${path}: ${test.fullName.replaceAll(' > ', ' ')}`;
   const [, requirement = 'what the condition in their file names'] =

@@ -1,5 +1,6 @@
 // Every command tests the same thing by the same rules. So each small project below has one expected
 // verdict, and a command can escape it only by lacking an ability that the project needs.
+// @module-tag gate
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 // No command changes a file that it was not told to write, and what a command prints can be followed.
+// @module-tag gate
 import {
   existsSync,
   lstatSync,

@@ -1,3 +1,4 @@
+// @module-tag gate
 import {
   chmodSync,
   cpSync,

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { defineJourneys } from './testing/journeys.ts';
 
 defineJourneys('docker');

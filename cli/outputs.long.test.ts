@@ -1,5 +1,6 @@
 // Every command says its result within the same limits. cli/testing/outputs/ has what each has printed for a
 // small service, so that a change of wording shows in a review. DTEST_UPDATE=1 records those files again.
+// @module-tag gate
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';

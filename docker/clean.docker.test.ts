@@ -1,3 +1,4 @@
+// @module-tag gate
 import Docker from 'dockerode';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

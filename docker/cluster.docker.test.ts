@@ -1,3 +1,4 @@
+// @module-tag gate
 import Docker from 'dockerode';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { System } from '../core/system/system.ts';

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Cluster, Link, Node, Pausable } from '../core/cluster/cluster.ts';
 import { eventually } from '../core/testing/eventually.ts';

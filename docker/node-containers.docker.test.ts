@@ -1,3 +1,4 @@
+// @module-tag gate
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Cluster, Node, Pausable } from '../core/cluster/cluster.ts';

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { describe, expect, it } from 'vitest';
 import { getBundledParts } from '../plan/registry/parts.ts';
 import { simulate } from '../commands/shared/evaluate/simulate.ts';

@@ -1,4 +1,5 @@
 // The reference is the same run with its whole history in an array, which is checked at once.
+// @module-tag gate
 import { readdirSync } from 'node:fs';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

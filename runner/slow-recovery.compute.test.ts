@@ -1,3 +1,4 @@
+// @module-tag gate
 import { expect, it } from 'vitest';
 import { planCommand } from '../commands/testing/plans.ts';
 import { simulate } from '../commands/shared/evaluate/simulate.ts';

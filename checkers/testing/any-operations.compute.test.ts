@@ -1,3 +1,4 @@
+// @module-tag gate
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../../core/history/history.ts';
 import { isLinearizable } from './brute-force.ts';

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { it } from 'vitest';
 import { isLinux } from '../../core/host/platform.ts';
 import { isInstalled } from '../../core/testing/programs.ts';

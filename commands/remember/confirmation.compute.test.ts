@@ -1,5 +1,6 @@
 // Follows unfixed bugs from a campaign through `remember` and `replay`. A run is a random draw with the
 // bug's true rate, which dtest does not know, and everything else is the code of those commands.
+// @module-tag gate
 import { expect, it } from 'vitest';
 import { type Rng, rngOf } from '../../core/math/rng.ts';
 import type { Plan } from '../../core/run/run.ts';

@@ -1,4 +1,5 @@
 // The first start and the shutdown of a simulated program.
+// @module-tag gate
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';

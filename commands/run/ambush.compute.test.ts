@@ -1,3 +1,4 @@
+// @module-tag gate
 import { describe, expect, it } from 'vitest';
 import { planCommand } from '../testing/plans.ts';
 import { simulate } from '../shared/evaluate/simulate.ts';

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { findSeed } from '../../core/testing/find-seed.ts';

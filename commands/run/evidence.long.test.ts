@@ -1,3 +1,4 @@
+// @module-tag gate
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

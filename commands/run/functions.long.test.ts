@@ -1,3 +1,4 @@
+// @module-tag gate
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
 import { createStoreProject } from '../testing/simulated-clients.ts';

@@ -1,4 +1,5 @@
 // cspell:words ipcmk msgget
+// @module-tag gate
 import { once } from 'node:events';
 import { existsSync, readFileSync, readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 // The verdicts on a simulated program that serves badly for a known time. findings.long.test.ts has
 // those that need replicas.
+// @module-tag gate
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';

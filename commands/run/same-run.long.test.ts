@@ -1,4 +1,5 @@
 // Two runs of a seed are the same run, with any listeners and after any other runs.
+// @module-tag gate
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

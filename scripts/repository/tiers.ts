@@ -1,7 +1,10 @@
-// Assigns each test file to a tier of CI. `.ci/run` runs the gate, and `.ci/run all` runs both tiers.
+// The tiers of CI. `.ci/run` runs the gate, and `.ci/run all` runs both tiers.
 //
-// The gate tests dtest itself, and must stay short enough to run before every landing. So a slow file
-// joins it only by a decision: look at its time at the end of `.ci/run STAGE`, and add it to one list.
+// The gate has all of `npm test`. It must stay short enough to run before every landing, so a test of
+// a slow suite joins it only with a tag. `.ci/README.md` shows how to set one.
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestCase } from 'vitest/node';
 
 /** The slow suites, by file name suffix. Other tests take about a second each and need only Node.js. */
 export const suites: Readonly<Record<string, string>> = {
@@ -14,220 +17,49 @@ export const suites: Readonly<Record<string, string>> = {
   package: 'the installed package and the manual; needs the npm registry, Chromium, Go and Rust',
 };
 
-function listFiles(suite: string, names: readonly string[]): string[] {
-  return names.map((name) => `${name}.${suite}.test.ts`);
+/** The tags that assign a test to a tier. A test inherits those of its suites and of its file. */
+export const tierTags = [
+  { name: 'gate', description: 'The gate runs this test of a slow suite.' },
+  { name: 'second-tier', description: 'The gate leaves this test out, whatever else it inherits.' },
+];
+
+/** Whether only the tests of the gate are to run. */
+export const isGate = process.env.DTEST_TIER === 'gate';
+
+const root = join(import.meta.dirname, '../..');
+
+/** Returns the slow suite of a test file, or `undefined` for a file of `npm test`. */
+export function findSuite(file: string): string | undefined {
+  return Object.keys(suites).find((name) => file.endsWith(`.${name}.test.ts`));
 }
 
-/** The slow files that the gate runs, besides all of `npm test`. */
-export const inGate: readonly string[] = [
-  ...listFiles('compute', [
-    'commands/remember/confirmation',
-    'commands/shared/explain/one-story',
-    'commands/run/ambush',
-    'commands/run/determinism',
-    'checkers/testing/any-operations',
-    'runner/live-check',
-    'runner/long-run',
-    'runner/phases/drain-backlog',
-    'runner/phases/final-checks/final-checks',
-    'runner/slow-recovery',
-  ]),
-  ...listFiles('docker', [
-    'cli/journeys',
-    'docker/clean',
-    'docker/cluster',
-    'docker/links',
-    'docker/node-containers',
-    'docker/starts',
-  ]),
-  ...listFiles('long', [
-    'commands/shared/attempts/simulating-pool',
-    'commands/shared/experiment/shortened-run',
-    'commands/shared/explain/call-stacks',
-    'plan/measure-program',
-    'commands/run/aging',
-    'commands/run/evidence',
-    'commands/run/functions',
-    'commands/run/go',
-    'commands/run/life-cycle',
-    'commands/run/native',
-    'commands/run/recovery',
-    'commands/run/same-run',
-    'commands/run/timeline',
-    'commands/campaign/bugs/examine-bugs',
-    'commands/campaign/whole-client',
-    'cli/contract',
-    'cli/disk-contract',
-    'cli/outputs',
-    'cli/released',
-    'cli/secrets',
-    'cli/shared/interrupt',
-    'commands/explore/evidence',
-    'worlds/local/namespaces/private-files',
-    'worlds/simulator/go/runtime',
-    'worlds/simulator/linux/disk/ended-writes',
-    'worlds/simulator/linux/disk/real-file-systems',
-    'worlds/simulator/native/guest',
-  ]),
-  ...listFiles('package', ['cli/installed', 'cli/run/go-tutorial', 'scripts/manual/shipped']),
-];
+/** Whether the gate runs a test with these tags in this file. */
+function isInGate(file: string, tags: readonly string[]): boolean {
+  if (tags.includes('second-tier')) return false;
+  return tags.includes('gate') || findSuite(file) === undefined;
+}
+
+/** Whether a test belongs to the tier that is not being run. Vitest reports such a test as skipped. */
+export function isLeftOut({ module, tags }: TestCase): boolean {
+  return isGate && !isInGate(module.moduleId, tags);
+}
+
+/** Returns the rule of `isInGate` as a filter for Vitest. */
+export function getGateFilter(isSlowSuite: boolean): string {
+  return isSlowSuite ? 'gate && !second-tier' : '!second-tier';
+}
 
 /**
- * The files that only `.ci/run all` runs. They need other people's software or platforms, take very
- * long, or show a variant of what a file of the gate shows.
+ * Lists the files of a slow suite that have a test of the gate. Vitest knows the tags of a file only
+ * after it has imported it, and some files compile programs at that time. So this searches their text.
  */
-export const beyondGate: readonly string[] = [
-  '**/*.{databases,kubernetes,matrix}.test.ts',
-  ...listFiles('compute', [
-    'plan/swarm',
-    'commands/replay/schedules',
-    'commands/run/thousand-nodes',
-    'commands/shrink/search-plan',
-    'commands/bench/compare/error-rates',
-    'checkers/linearizability/mutation',
-    'reports/html',
-    'scripts/bugs/search',
-    'systems/bundled/random-faults',
-    'workloads/preserved-updates',
-  ]),
-  ...listFiles('docker', [
-    'commands/replay/schedules',
-    'commands/run/async-node',
-    'commands/run/custom-system',
-    'commands/run/link-faults',
-    'commands/run/preflight',
-    'commands/run/published-ports',
-    'cli/bench/bench',
-    'cli/first-run',
-    'cli/run/run',
-    'cli/shared/container/move',
-    'docker/command-container',
-    'docker/compose',
-    'docker/doctor',
-    'docker/faketime-survey',
-    'docker/fence',
-    'docker/images/images',
-    'docker/link-impairments',
-    'docker/mechanisms',
-    'docker/mounts',
-    'docker/own-container',
-    'docker/services/services',
-    'nemesis/real-faults',
-    'scripts/manual/pages',
-  ]),
-  ...listFiles('long', [
-    'whole-api/judge/examine',
-    'whole-api/judge/races',
-    'whole-api/judge/twin',
-    'commands/shared/explain/explain-run',
-    'commands/library',
-    'commands/replay/distance',
-    'commands/replay/replay-elsewhere',
-    'commands/replay/replay',
-    'cli/remember/life-of-a-bug',
-    'commands/replay/schedules',
-    'commands/run/ambush',
-    'commands/run/causes',
-    'commands/run/custom-faults',
-    'commands/run/custom-system',
-    'commands/run/default-faults',
-    'commands/run/existing-cluster',
-    'commands/run/existing-rows',
-    'commands/run/findings',
-    'commands/run/handovers',
-    'commands/run/host-faults',
-    'commands/run/http-workloads',
-    'commands/run/kafka-client',
-    'commands/run/local-network',
-    'commands/run/maelstrom-programs',
-    'commands/run/maelstrom',
-    'commands/run/raw-exchanges',
-    'commands/run/simulated-clients',
-    'commands/run/verdicts-agree',
-    'commands/shared/saved-data/saved-paths',
-    'commands/try/calibrate',
-    'commands/try/json-store',
-    'commands/try/ordered-store',
-    'commands/try/proposals',
-    'commands/try/try-system',
-    'plan/worlds/clean-existing',
-    'plan/worlds/leftovers',
-    'plan/worlds/new-world',
-    'commands/bench/load/generator',
-    'commands/bench/run/bench',
-    'commands/bench/run/guarantee',
-    'commands/bench/run/servers',
-    'bundled/server/cluster',
-    'bundled/server/fuzz',
-    'bundled/server/host',
-    'bundled/server/restart',
-    'cli/campaign/one-story',
-    'commands/campaign/bugs/hidden-bugs',
-    'commands/campaign/campaign',
-    'commands/campaign/cluster-pool',
-    'commands/campaign/exploration',
-    'commands/campaign/go-threads',
-    'commands/campaign/go',
-    'commands/campaign/merge/merge',
-    'commands/campaign/queue/queue',
-    'commands/campaign/races',
-    'commands/campaign/saver',
-    'commands/campaign/simulator-pool',
-    'commands/campaign/storage-errors',
-    'commands/campaign/unconfirmed',
-    'cli/bench/command',
-    'cli/bench/configured',
-    'cli/campaign/command',
-    'cli/check/corpus',
-    'cli/check/limits',
-    'cli/check/memory',
-    'cli/healing',
-    'cli/killed-run',
-    'cli/outcomes',
-    'cli/run/async-node',
-    'cli/run/custom-protocol',
-    'cli/run/custom-system',
-    'cli/run/go',
-    'cli/run/memory',
-    'cli/run/run',
-    'cli/run/sim',
-    'cli/saved-data',
-    'cli/serve/serve',
-    'cli/serve/server/serve.browser',
-    'cli/shared/ci/schema',
-    'cli/shared/system-file',
-    'cli/shrink/rerun',
-    'cli/shrink/shrink',
-    'examples/course/adapter',
-    'examples/extensions/ledger',
-    'examples/jobs/jobs',
-    'nemesis/real-faults',
-    'reports/benchmark/bench.browser',
-    'reports/benchmark/bench',
-    'reports/html.browser',
-    'worlds/simulator/native/sanitizers',
-    'scripts/perf/commands',
-    'systems/bundled/balancer',
-    'systems/bundled/chord',
-    'systems/bundled/create-system',
-    'systems/bundled/quorum',
-    'worlds/kubernetes/relay',
-    'worlds/links/shell',
-    'worlds/load-balancer/via-balancer',
-    'worlds/local/clean',
-    'worlds/local/cluster',
-    'worlds/local/namespaces/network',
-    'worlds/local/node',
-    'worlds/local/world',
-    'worlds/simulator/go/releases',
-    'worlds/simulator/native/jvm',
-    'worlds/simulator/native/x86-64/decode',
-  ]),
-  ...listFiles('package', [
-    'scripts/manual/pages',
-    'scripts/site/site',
-    'cli/journeys',
-    'cli/run/diverged-store',
-    'cli/shared/ci/examples',
-  ]),
-];
+export function listGateFiles(suite: string): string[] {
+  const exclude = ['**/node_modules', 'dist', 'store'];
+  return globSync(`**/*.${suite}.test.ts`, { cwd: root, exclude })
+    .filter((file) => mentionsGateTag(readFileSync(join(root, file), 'utf8')))
+    .sort();
+}
+
+function mentionsGateTag(source: string): boolean {
+  return /@module-tag gate\b|\btags\b.*'gate'/u.test(source);
+}

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { isLinux } from '../../../core/host/platform.ts';

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { describe, expect, it } from 'vitest';
 import type { Plan, Run } from '../../../core/run/run.ts';
 import { tries } from '../../../core/testing/tries.ts';

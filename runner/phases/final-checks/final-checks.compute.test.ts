@@ -1,3 +1,4 @@
+// @module-tag gate
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../commands/shared/evaluate/simulate.ts';
 import { type PlanChoices, planCommand, simulateChanged } from '../../../commands/testing/plans.ts';

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { once } from 'node:events';
 import {
   chmodSync,

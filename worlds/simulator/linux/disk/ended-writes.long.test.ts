@@ -1,5 +1,6 @@
 // What a power loss leaves of a write whose process has ended during its sync.
 // real-file-systems.long.test.ts shows what Linux leaves.
+// @module-tag gate
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
