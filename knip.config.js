@@ -4,6 +4,7 @@ export default {
   entry: [
     ...findEntryPoints(import.meta.dirname),
     'scripts/**/{main,thread}.ts',
+    'scripts/mutants/judges/watch-tests.ts',
     'scripts/perf/checkers/check-process.ts',
     'scripts/perf/command/parse-lines.ts',
     'scripts/perf/compare/*.ts',
@@ -12,7 +13,7 @@ export default {
     'docker/images/build.ts',
     'cli/testing/install.ts',
     '**/testing/*.system.ts',
-    '.ci/{reporter,skip-reporter,summarize}.js',
+    '.ci/{reporter,resume,skip-reporter,summarize}.js',
     'examples/**',
     '**/*.test.ts',
   ],

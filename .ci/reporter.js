@@ -3,10 +3,10 @@ import { appendFileSync } from 'node:fs';
 import { isLeftOut } from '../scripts/repository/tiers.ts';
 
 export default class LineReporter {
-  #path;
+  #vitest;
 
-  onInit({ config }) {
-    this.#path = config.outputFile;
+  onInit(vitest) {
+    this.#vitest = vitest;
   }
 
   onTestModuleQueued(module) {
@@ -16,18 +16,25 @@ export default class LineReporter {
   onTestCaseResult(test) {
     if (isLeftOut(test)) return;
     const { state, errors } = test.result();
-    const name = test.fullName.replaceAll(' > ', ' ');
-    this.#append(test.module, { event: 'test', name, state, error: errors?.[0]?.message });
+    this.#append(test.module, {
+      event: 'test',
+      title: test.fullName,
+      state,
+      durationMs: Math.round(test.diagnostic()?.duration ?? 0),
+      error: errors?.[0]?.message,
+    });
   }
 
   onTestModuleEnd(module) {
     const [error] = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
-    this.#append(module, { event: 'end', error: error?.message });
+    // Such an error fails the step but no test, and any file that ends after it may be its source.
+    const followsUnhandledError = this.#vitest.state.getUnhandledErrors().length > 0;
+    this.#append(module, { event: 'end', error: error?.message, followsUnhandledError });
   }
 
   #append({ moduleId }, fields) {
     appendFileSync(
-      this.#path,
+      this.#vitest.config.outputFile,
       `${JSON.stringify({ file: moduleId, atMs: Date.now(), ...fields })}\n`,
     );
   }

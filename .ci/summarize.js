@@ -2,7 +2,7 @@
 // (NAME.status), and for tests also what reporter.js wrote (NAME.jsonl). Exits with code 1 if anything failed.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { isExpectedSkip } from './expected-skips.js';
+import { readTestFiles } from './test-report.js';
 
 const maxSlowFiles = 20;
 const maxLinesOfFailure = 30;
@@ -18,7 +18,8 @@ for (const { seconds, path, step } of slowest.slice(0, maxSlowFiles)) {
   print(`${String(seconds).padStart(5)} s  ${path} (${step})`);
 }
 print('');
-for (const { name, skipped } of steps) {
+for (const { name, restored, skipped } of steps) {
+  if (restored > 0) print(`passed in ${name} in an earlier run of this tree: ${restored}`);
   if (skipped > 0) print(`skipped in ${name}: ${skipped}`);
 }
 for (const failure of failures) print(`FAILED: ${shortenFailure(failure)}`);
@@ -39,50 +40,37 @@ function shortenFailure(failure) {
 
 function readStep(name) {
   const status = readFileSync(join(directory, `${name}.status`), 'utf8').trim();
-  const path = join(directory, `${name}.jsonl`);
+  const reportPath = join(directory, `${name}.jsonl`);
   const failed = {
     name,
     passed: 0,
+    restored: 0,
     skipped: 0,
     files: [],
     failures: [`${name}: status ${status}`],
   };
-  if (!existsSync(path)) return status === '0' ? { ...failed, passed: 1, failures: [] } : failed;
-  const text = readFileSync(path, 'utf8');
-  if (text === '') return { ...failed, failures: [`${name}: no test report, status ${status}`] };
-  // The last line is empty, or was cut short.
-  const events = text
-    .split('\n')
-    .slice(0, -1)
-    .map((line) => JSON.parse(line));
-  const count = (wanted) => events.filter(({ state }) => state === wanted).length;
-  const files = [...new Set(events.map(({ file }) => file))].map((file) => {
-    const own = events.filter((event) => event.file === file);
-    const seconds = Math.round((own.at(-1).atMs - own[0].atMs) / 1000);
-    return { step: name, path: shorten(file), seconds, events: own };
-  });
-  const passed = count('passed');
-  const failures = files.flatMap(listFailures);
+  if (!existsSync(reportPath))
+    return status === '0' ? { ...failed, passed: 1, failures: [] } : failed;
+  const testFiles = readTestFiles(name, reportPath);
+  if (testFiles.length === 0)
+    return { ...failed, failures: [`${name}: no test report, status ${status}`] };
+  const events = testFiles.flatMap((file) => file.events);
+  const passes = events.filter(({ state }) => state === 'passed');
+  const failures = testFiles.flatMap((file) => file.failures);
   // A timeout, or an error outside any test, is not in the report.
-  if (status === '124' || (failures.length === 0 && (status !== '0' || passed === 0))) {
-    failures.push(`${name}: status ${status}, and ${passed} tests passed`);
+  if (status === '124' || (failures.length === 0 && (status !== '0' || passes.length === 0))) {
+    failures.push(`${name}: status ${status}, and ${passes.length} tests passed`);
   }
-  return { name, passed, skipped: count('skipped'), files, failures };
+  return {
+    name,
+    passed: passes.length,
+    restored: passes.filter(({ isRestored }) => isRestored).length,
+    skipped: events.filter(({ state }) => state === 'skipped').length,
+    files: testFiles.map((file) => ({ step: name, path: file.path, seconds: countSeconds(file) })),
+    failures,
+  };
 }
 
-function listFailures({ step, path, events }) {
-  const end = events.find(({ event }) => event === 'end') ?? { error: 'did not finish' };
-  const ofTests = events.flatMap(({ event, name, state, error }) => {
-    const test = `${path}: ${name}`;
-    if (state === 'failed') return `${test}: ${error}`;
-    if (event !== 'test' || state === 'passed' || isExpectedSkip(step, test)) return [];
-    return `${test}: skipped in ${step}, which .ci/expected-skips.js does not allow`;
-  });
-  return end.error === undefined ? ofTests : [`${path}: ${end.error}`, ...ofTests];
-}
-
-/** Returns a path relative to the repository. Some stages run in a copy of it. */
-function shorten(path) {
-  const parts = path.split('/').filter((part) => part !== '');
-  return parts.map((_, index) => parts.slice(index).join('/')).find(existsSync) ?? path;
+function countSeconds({ events }) {
+  return Math.round((events.at(-1).atMs - events[0].atMs) / 1000);
 }
