@@ -7,16 +7,14 @@ import { describe, expect, it } from 'vitest';
 import type { Bench } from '../core/run/bench.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { exitCodes } from '../core/verdict/exit-codes.ts';
-import type { commands } from './commands.ts';
+import { commands } from './commands.ts';
 import { createStoreIndex } from './serve/server/store-index.ts';
 import { inProcess } from './testing/in-process.ts';
+import { utilities } from './testing/utilities.ts';
 import { createWorkspace } from './testing/workspace.ts';
 
-/** A new command does not compile without an entry in `drivers`, or here if it has nothing to do with verdicts. */
-type Command = Exclude<
-  keyof typeof commands,
-  'clean' | 'completion' | 'doctor' | 'init' | 'list' | 'worker'
->;
+/** A new command does not compile without an entry in `drivers`, or in `utilities` if it has nothing to do with verdicts. */
+type Command = Exclude<keyof typeof commands, keyof typeof utilities>;
 
 type Ability =
   /** It injects the faults that the user names. */
@@ -344,6 +342,11 @@ function getResult(command: Command, name: Case): Promise<Result> {
   results.set(`${command} ${name}`, result);
   return result;
 }
+
+it('every command has a passing and a failing case, here or among the utilities', () => {
+  const covered = [...Object.keys(drivers), ...Object.keys(utilities)];
+  expect(covered.sort()).toEqual(Object.keys(commands).sort());
+});
 
 describe.each(Object.keys(drivers) as Command[])('dtest %s', (command) => {
   const { abilities, needsFailure } = drivers[command];

@@ -1,11 +1,21 @@
-import type { Plan } from '../../core/run/run.ts';
+// A correct and a broken system for each workload.
+import type { Plan, Results } from '../../core/run/run.ts';
 import { workloads } from '../../plan/registry/workloads.ts';
+import { runScript } from '../../runner/testing/scripted-cluster.ts';
+import { defineTickets } from '../../whole-api/testing/tickets.system.ts';
+import { createRunRequest } from '../run/run.ts';
+import { simulate } from '../shared/evaluate/simulate.ts';
 import { planCommand } from './plans.ts';
+import { scriptedServices } from './scripted-services.ts';
 
 const small = '--world sim --nodes 3 --rate 60 --time 4s --nemesis-interval 1s --invariants off';
 const losesWrites =
   '--system primary-backup --set replication=async --nemesis partition:isolate-leader';
 const readsStale = '--system raft --reads local --nemesis partition';
+
+const scriptedLoad = { nemesis: 'none', time: '4s', rate: 60, settle: '2s' };
+
+export type SystemKind = 'correct' | 'broken';
 
 /** A correct system for a workload, and one that violates it on some seeds. */
 type Systems = readonly [correct: string, broken: string];
@@ -31,17 +41,61 @@ const systems: Readonly<Record<string, Systems>> = {
   'write-skew': ['--system raft --consistency snapshot-isolation', losesWrites],
 };
 
-/** No bundled system has an `api`, a queue, ordered keys or the operation `leader`, and Maelstrom's workloads have their own tests. */
-export const simulatedWorkloads: readonly string[] = Object.values(workloads)
-  .filter(
-    ({ name, dialect }) =>
-      dialect !== 'maelstrom' &&
-      !['api', 'queue', 'leader', 'kafka', 'kv-scan', 'kv-txn'].includes(name),
-  )
-  .map(({ name }) => name);
+export interface JudgedRun {
+  readonly plan: Plan;
+  readonly results: Results;
+}
+
+type Runner = (workload: string, kind: SystemKind, seed: number) => Promise<JudgedRun>;
+
+/** How the workloads run whose operations no bundled system has. */
+const otherRunners: Readonly<Record<string, Runner>> = {
+  ...Object.fromEntries(Object.keys(scriptedServices).map((name) => [name, runScripted])),
+  api: runTickets,
+};
+
+/** The workloads that run on a bundled system. That is the default, so a new workload is never left out. */
+export const simulatedWorkloads: readonly string[] = Object.keys(workloads).filter(
+  (name) => !Object.hasOwn(otherRunners, name),
+);
+
+/** Runs any workload of the registry for a short time, on its correct or its broken system. */
+export function runWorkload(workload: string, kind: SystemKind, seed: number): Promise<JudgedRun> {
+  return (otherRunners[workload] ?? runBundled)(workload, kind, seed);
+}
+
+async function runBundled(workload: string, kind: SystemKind, seed: number): Promise<JudgedRun> {
+  const plan = planWorkload(workload, kind, seed);
+  return { plan, results: (await simulate(plan)).results };
+}
+
+async function runScripted(workload: string, kind: SystemKind, seed: number): Promise<JudgedRun> {
+  const script = scriptedServices[workload]!(kind === 'broken');
+  // A script has no wire protocol, so the dialect of the workload does not concern it.
+  const anyDialect = { ...workloads[workload]!, dialect: 'any' } as const;
+  const results = await runScript(
+    { ...script, workload: anyDialect },
+    { ...scriptedLoad, workload, seed },
+  );
+  return { plan: results.plan, results };
+}
+
+/** Simulates the workload `api` on a Python program. The broken one forgets a field when it restarts. */
+async function runTickets(workload: string, kind: SystemKind, seed: number): Promise<JudgedRun> {
+  const { plan, parts } = await createRunRequest({
+    workload,
+    system: defineTickets([kind === 'correct' ? 'none' : 'flag']),
+    world: 'sim',
+    nemesis: 'kill:all',
+    time: '16s',
+    date: '2027-01-15',
+    seed,
+  });
+  return { plan, results: (await simulate(plan, { parts })).results };
+}
 
 /** Plans a short simulated run of a workload on its correct or its broken system. */
-export function planWorkload(workload: string, kind: 'correct' | 'broken', seed: number): Plan {
+export function planWorkload(workload: string, kind: SystemKind, seed: number): Plan {
   const [correct, broken] = systems[workload] ?? defaultSystems;
   return planCommand(
     `${workload} ${small} ${kind === 'correct' ? correct : broken} --seed ${seed}`,
