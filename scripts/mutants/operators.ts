@@ -18,9 +18,18 @@ export interface Mutation {
   readonly line: number;
   readonly original: string;
   readonly replacement: string;
+  readonly trigger: Trigger;
 }
 
-type Change = readonly [operator: Operator, replacement: string];
+/** The expression that a program must evaluate before a mutation can make a difference. */
+export interface Trigger {
+  readonly start: number;
+  readonly end: number;
+  /** A value for which it makes no difference: `a && b` equals `a` whenever `b` is true. */
+  readonly harmlessValue?: boolean;
+}
+
+type Change = readonly [operator: Operator, replacement: string, trigger: Trigger];
 
 /** Lists every mutation of the function bodies in a TypeScript source, in source order. */
 export function listMutations(source: string): Mutation[] {
@@ -32,9 +41,9 @@ export function listMutations(source: string): Mutation[] {
     if (typescript.findAncestor(node.parent, typescript.isFunctionLike) !== undefined) {
       const start = node.getStart();
       const line = file.getLineAndCharacterOfPosition(start).line + 1;
-      for (const [operator, replacement] of listChanges(node)) {
+      for (const [operator, replacement, trigger] of listChanges(node)) {
         const original = node.getText();
-        mutations.push({ operator, start, end: node.end, line, original, replacement });
+        mutations.push({ operator, start, end: node.end, line, original, replacement, trigger });
       }
     }
     node.forEachChild(visit);
@@ -43,13 +52,27 @@ export function listMutations(source: string): Mutation[] {
   return mutations;
 }
 
+/** Returns the source with one mutation. */
+export function applyMutation(source: string, { start, end, replacement }: Mutation): string {
+  return source.slice(0, start) + replacement + source.slice(end);
+}
+
+function createTrigger(node: typescript.Node, harmlessValue?: boolean): Trigger {
+  const span = { start: node.getStart(), end: node.end };
+  return harmlessValue === undefined ? span : { ...span, harmlessValue };
+}
+
 function listChanges(node: typescript.Node): readonly Change[] {
   if (typescript.isBinaryExpression(node)) return listBinaryChanges(node);
-  if (typescript.isExpressionStatement(node)) return [['dropped statement', ';']];
-  if (typescript.isIfStatement(node) && isGuard(node)) return [['dropped condition', ';']];
+  if (typescript.isExpressionStatement(node)) {
+    return [['dropped statement', ';', createTrigger(node.expression)]];
+  }
+  if (typescript.isIfStatement(node) && isGuard(node)) {
+    return [['dropped condition', ';', createTrigger(node.expression, false)]];
+  }
   if (!typescript.isPropertyAccessExpression(node)) return [];
   const opposite = opposites.get(node.getText());
-  return opposite === undefined ? [] : [['swapped min and max', opposite]];
+  return opposite === undefined ? [] : [['swapped min and max', opposite, createTrigger(node)]];
 }
 
 const opposites = new Map([
@@ -65,7 +88,7 @@ function isGuard({ thenStatement, elseStatement }: typescript.IfStatement): bool
   return isExit && elseStatement === undefined;
 }
 
-const comparisons = new Map<typescript.SyntaxKind, Change>([
+const comparisons = new Map<typescript.SyntaxKind, readonly [operator: Operator, token: string]>([
   [SyntaxKind.LessThanToken, ['boundary', '<=']],
   [SyntaxKind.LessThanEqualsToken, ['boundary', '<']],
   [SyntaxKind.GreaterThanToken, ['boundary', '>=']],
@@ -79,13 +102,17 @@ function listBinaryChanges(node: typescript.BinaryExpression): readonly Change[]
   const left = node.left.getText();
   const right = node.right.getText();
   const comparison = comparisons.get(kind);
-  if (comparison !== undefined) return [[comparison[0], `${left} ${comparison[1]} ${right}`]];
+  if (comparison !== undefined) {
+    const [operator, token] = comparison;
+    return [[operator, `${left} ${token} ${right}`, createTrigger(node)]];
+  }
   if (kind === SyntaxKind.AmpersandAmpersandToken || kind === SyntaxKind.BarBarToken) {
+    const neutralValue = kind === SyntaxKind.AmpersandAmpersandToken;
     return [
-      ['dropped condition', left],
-      ['dropped condition', right],
+      ['dropped condition', left, createTrigger(node.right, neutralValue)],
+      ['dropped condition', right, createTrigger(node.left, neutralValue)],
     ];
   }
   const isSum = kind === SyntaxKind.PlusToken || kind === SyntaxKind.MinusToken;
-  return isSum && right === '1' ? [['off by one', left]] : [];
+  return isSum && right === '1' ? [['off by one', left, createTrigger(node)]] : [];
 }

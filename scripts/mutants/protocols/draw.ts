@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { rngOf } from '../../core/math/rng.ts';
-import { type Mutation, listMutations } from './operators.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import { type Mutation, listMutations } from '../operators.ts';
 
 /** The search may be improved with the tuning half. Only the held-out half gives a detection rate. */
 export const halves = ['tuning', 'held-out'] as const;
@@ -17,7 +17,7 @@ export interface Mutant extends Mutation {
   readonly systems: readonly string[];
 }
 
-const root = join(import.meta.dirname, '../..');
+const root = join(import.meta.dirname, '../../..');
 
 /** The directories below `bundled/protocols/`, and the systems whose campaigns test each group. */
 const groups: readonly { directories: readonly string[]; systems: readonly string[] }[] = [

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { parseArguments } from '../../plan/options/arguments.ts';
-import { planCombinations } from '../../commands/campaign/axes.ts';
-import { campaignOptions } from '../../commands/campaign/options.ts';
-import { formatFingerprint } from '../../commands/campaign/saved-progress.ts';
-import { simulateToDigest } from '../../commands/campaign/simulate-to-digest.ts';
+import { parseArguments } from '../../../plan/options/arguments.ts';
+import { planCombinations } from '../../../commands/campaign/axes.ts';
+import { campaignOptions } from '../../../commands/campaign/options.ts';
+import { formatFingerprint } from '../../../commands/campaign/saved-progress.ts';
+import { simulateToDigest } from '../../../commands/campaign/simulate-to-digest.ts';
 import type { Trial, TrialProgress } from './trial.ts';
 
 /** Executes the runs of `dtest campaign --systems SYSTEMS --fail-fast` in their order, in this thread. */

@@ -1,4 +1,4 @@
-import { table } from '../../reports/markup/markdown-text.ts';
+import { table } from '../../../reports/markup/markdown-text.ts';
 import type { Mutant } from './draw.ts';
 import type { TrialResult } from './trial.ts';
 

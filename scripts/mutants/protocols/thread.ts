@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
+import { applyMutation } from '../operators.ts';
 import type { Trial, TrialProgress } from './trial.ts';
 
 const trial = workerData as Trial;
@@ -8,9 +9,9 @@ const { mutant } = trial;
 
 // The mutant exists only in this thread's memory. dtest is imported after the hook is in place.
 if (mutant !== null) {
-  const mutatedUrl = new URL(`../../${mutant.file}`, import.meta.url);
+  const mutatedUrl = new URL(`../../../${mutant.file}`, import.meta.url);
   const original = readFileSync(mutatedUrl, 'utf8');
-  const source = original.slice(0, mutant.start) + mutant.replacement + original.slice(mutant.end);
+  const source = applyMutation(original, mutant);
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);

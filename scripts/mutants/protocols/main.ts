@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { mapConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
-import { assertKnown } from '../../core/options/nearest.ts';
-import { openResultJournal } from '../perf/journal.ts';
-import { readScriptFlags } from '../perf/script-flags.ts';
+import { mapConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
+import { openResultJournal } from '../../perf/journal.ts';
+import { readScriptFlags } from '../../perf/script-flags.ts';
 import { type Half, type Mutant, drawMutants, halves } from './draw.ts';
 import { type Label, type TestedMutant, labelNames, renderMutationTable } from './table.ts';
 import { type TrialResult, runTrial } from './trial.ts';
 
-const usage = `Usage: npm run mutants -- [flags]
+const usage = `Usage: npm run mutants:protocols -- [flags]
 
 Mutation testing: changes one place in the protocol code at a time, and runs the default campaign until its first failure.
 Prints each result and a table. Exits with code 1 if the unchanged code fails, which would make the results meaningless.

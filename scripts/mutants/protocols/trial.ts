@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
-import { threadUrl } from '../../core/entry-point.ts';
-import { messageOf } from '../../core/message-of.ts';
+import { threadUrl } from '../../../core/entry-point.ts';
+import { messageOf } from '../../../core/message-of.ts';
 import type { Mutant } from './draw.ts';
 
 /** The default campaigns of some systems, on a mutant or on the unchanged code. */
@@ -39,7 +39,7 @@ const pollMs = 200;
  * busy machine does not change the result.
  */
 export async function runTrial(trial: Trial, maxRunSeconds: number): Promise<TrialResult> {
-  const worker = new Worker(threadUrl('scripts/mutants/thread.ts'), {
+  const worker = new Worker(threadUrl('scripts/mutants/protocols/thread.ts'), {
     workerData: trial,
     resourceLimits: { maxOldGenerationSizeMb: heapMb },
   });
