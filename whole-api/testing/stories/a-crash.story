@@ -1,0 +1,27 @@
+invalid: node crash: n1 exited with code 1 at 66.146 s although dtest did not stop it: no such counter
+suspected  a race of DELETE /counters/{name} and DELETE /counters/{name} had an outcome that no serial order has (no answer)
+controls   1
+tried      PUT /counters/{name}; DELETE /counters/{name}; GET /counters/{name}; races between two requests
+not tried  POST /counters/{name}/raise: excluded by `without`
+not tried  PUT /counters/{name} #2: excluded by `without`
+
+no answer in a race of DELETE /counters/{name} with itself
+  PUT /counters/c
+  A: DELETE /counters/c → no answer
+  (meanwhile, with A held before its call of stat in handle (service.c:2))
+  B: DELETE /counters/c → 204
+  (A and then B get 204 and 404; B and then A get 204 and 404)
+  accept: ['[DELETE /counters/{name}, DELETE /counters/{name}]']
+  # A race may take many attempts, each with new names.
+  curl -X PUT http://NODE/counters/cqz00011
+  curl -X DELETE http://NODE/counters/cqz00011 & # A
+  # in the race: 0 "no answer"
+  # after A and then B: 204 ""
+  # after B and then A: 404 ""
+  curl -X DELETE http://NODE/counters/cqz00011 & # B
+  # in the race: 204 ""
+  # after A and then B: 404 ""
+  # after B and then A: 204 ""
+  wait
+  # The first request was held here:
+  #   handle (service.c:2)
