@@ -17,7 +17,7 @@ import type { NodePlan } from '../core/cluster/world-traits.ts';
 export interface Records {
   readonly history: History;
   readonly results: Pick<Results, 'verdict'> &
-    Partial<Pick<Results, 'reason' | 'stats' | 'findings' | 'causes'>>;
+    Partial<Pick<Results, 'reason' | 'stats' | 'findings' | 'causes' | 'exercised'>>;
   readonly plan?:
     | (NodePlan &
         Pick<Plan, 'timeoutMs' | 'conditions' | 'roles' | 'faults'> &

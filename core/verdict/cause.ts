@@ -145,6 +145,7 @@ export interface LinkedFault {
 
 /**
  * How a fault concerns the node that showed the violation, or the one that held the lost state.
+ * `source-disrupted` is a fault on the latter, and `failed-over` is the same if the records show a successor.
  * `handed-over` is a change of the quorum that no update has followed. `targeted` is any other fault that was acting on it, such as a custom one.
  */
 export type FaultRelation =
@@ -152,6 +153,7 @@ export type FaultRelation =
   | 'paused'
   | 'restarted'
   | 'failed-over'
+  | 'source-disrupted'
   | 'handed-over'
   | 'targeted';
 
@@ -245,6 +247,7 @@ const relationClauses: Readonly<Record<FaultRelation, string>> = {
   paused: 'at a node that was paused',
   restarted: 'after a node was restarted',
   'failed-over': 'after another node took over',
+  'source-disrupted': 'after a fault on the node that served the earlier operation',
   'handed-over': 'after a change of the quorum',
   targeted: 'while a fault was acting on the node',
 };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { identifyCause, isSameBug } from './identity.ts';
-import type { CauseLink, CauseViolation } from '../../core/verdict/cause.ts';
+import { describeSymptom, identifyCause, isSameBug } from './identity.ts';
+import type { CauseLink, CauseViolation, FaultRelation } from '../../core/verdict/cause.ts';
 
 const seen = { summary: 'key 3 on n2', atNs: 5, node: 'n2' };
 const anomaly = (name: string): CauseViolation => ({
@@ -24,7 +24,7 @@ const file = (name: string, number = 1) => ({
 });
 const zeros = { kind: 'damage', origin: 'power loss', form: 'zeros', ...file('wal') } as const;
 const full = { kind: 'failed-call', verb: 'write to', error: 'ENOSPC', ...file('wal') } as const;
-const after = (relation: 'restarted' | 'cut-off', name: string): CauseLink => ({
+const after = (relation: FaultRelation, name: string): CauseLink => ({
   kind: 'fault',
   relation,
   atNs: 1,
@@ -99,3 +99,11 @@ it.each([
 ] as const)('%s is exact', (_, violation, link) => {
   expect(bug(violation, link)).not.toHaveProperty('isApproximate');
 });
+
+it.each(['failed-over', 'source-disrupted'] as const)(
+  'a symptom with the relation %s has the link that bug files store',
+  (relation) => {
+    const symptom = describeSymptom({ violation: stale, link: after(relation, 'kill') });
+    expect(symptom?.link).toBe('failed-over');
+  },
+);

@@ -105,6 +105,8 @@ function nameLink(link: CauseLink): string {
     case 'unlinked':
       return link.kind;
     case 'fault':
+      // Bug files have one name for both, because only some runs of a bug record its failover.
+      if (link.relation === 'source-disrupted') return 'failed-over';
       return link.relation === 'targeted' ? `targeted ${link.fault.name}` : link.relation;
     case 'damage':
       return [link.origin, link.pathPattern, link.afterFailedCall?.verb ?? []].flat().join(' ');

@@ -14,6 +14,7 @@ import { visitOperations } from '../evidence/witness.ts';
 import { type Scene, findSymptom, getEndNs } from '../scene.ts';
 import { type Disruption, listDisruptions } from './disruptions.ts';
 import type { Evidence } from './evidence.ts';
+import { hasFailedOver } from './failovers.ts';
 import type { Recording } from './recording.ts';
 import { continuesCrashLoop, findFirstFailedStart } from './starts.ts';
 import {
@@ -260,7 +261,10 @@ function linkMiss(
       ofWriter?.span === ofReader?.span && ofWriter?.span.targets.includes(ofWriter.node);
     if (ofReader !== undefined && isWriterTarget !== true)
       return linkDisruption(ofReader, recording);
-    if (ofWriter !== undefined) return linkDisruption(ofWriter, recording, 'failed-over');
+    if (ofWriter !== undefined) {
+      const isReplaced = hasFailedOver(ofWriter, getEndNs(symptom), scene);
+      return linkDisruption(ofWriter, recording, isReplaced ? 'failed-over' : 'source-disrupted');
+    }
   }
   const hook = findHook(scene, reader, [fromNs, getEndNs(symptom)]);
   return hook && linkTargeted(hook, reader);

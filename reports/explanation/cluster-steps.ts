@@ -5,6 +5,7 @@ import { visitOperations } from '../../diagnosis/evidence/witness.ts';
 import { plural } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { type Candidate, decay, formatSeconds, weights } from './explanation.ts';
+import { mayHaveFailedOver } from '../../diagnosis/links/failovers.ts';
 import { getRestartNs, getSuccessor } from './links/fault-links.ts';
 import { type Links, countPassesWithout } from './links/links.ts';
 import { findRolesAt, isSoleLeader, type RoleChange } from '../../diagnosis/roles.ts';
@@ -32,6 +33,12 @@ function describeFailedAttempts({ failedAttempts }: FaultReport): string {
   return `, after ${plural(count, 'failed attempt')} (${shorten(firstError, 200)})`;
 }
 
+function describeSuccessor(span: FaultSpan, scene: Scene): string {
+  const successor = getSuccessor(span);
+  if (successor === undefined) return '';
+  return `; ${successor} ${mayHaveFailedOver(scene) ? 'took over' : 'acknowledged a write'}`;
+}
+
 /** An injection that takes longer than this has two times, because operations can succeed meanwhile. */
 const slowInjectionNs = 5e6;
 
@@ -41,7 +48,6 @@ export function listFaultSteps(scene: Scene, { faults, lastRestarts }: Links): C
   const steps = faults.map((span): Candidate => {
     const { begin, active, heal, reports } = span;
     const passes = countPassesWithout(span, scene);
-    const successor = getSuccessor(span);
     const isSlow = active !== undefined && active.timeNs - begin.timeNs > slowInjectionNs;
     const endsWithRestart = getRestartNs(span, scene) !== undefined;
     const ending =
@@ -54,7 +60,7 @@ export function listFaultSteps(scene: Scene, { faults, lastRestarts }: Links): C
       `${begin.fault} fault: ${describeFault(begin)}`,
       isSlow ? ` (in effect by ${formatSeconds(active.timeNs)})` : '',
       describeFailedAttempts(reports.active),
-      successor === undefined ? '' : `; ${successor} took over`,
+      describeSuccessor(span, scene),
       ...describeAmbushSteps(span, toNs),
       heal ? `; ${ending} at ${formatSeconds(heal.timeNs)}` : '',
       describeFailedAttempts(reports.end),

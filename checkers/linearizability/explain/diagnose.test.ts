@@ -60,14 +60,16 @@ const twoWrites = 'n1 write 1; n1 write 2';
 describe('the name of an anomaly', () => {
   const comesBack = `${twoWrites}; n1 read 2; n1 read 1; n1 final 1`;
 
-  it('is not "lost write" if an overlapping write may have come last', async () => {
+  it('is not "lost write" if an overlapping write may have come last, or taken effect twice', async () => {
     const { failures } = await check('register', comesBack, (events) =>
       events
         .toSpliced(1, 2, events[2]!, events[1]!)
         .map((event, index) => ({ ...event, index, timeNs: index })),
     );
     expect(failures).toHaveLength(1);
-    expect(failures[0]?.summary).toContain('k: stale read or lost write');
+    expect(failures[0]?.anomaly).toBe('not linearizable');
+    expect(failures[0]?.summary).toContain('k: stale read, lost write or duplicate');
+    expect(failures[0]?.proof).toContain('write 1 on n1 was still open when write 2 on n1 began');
     expect((await check('register', comesBack)).summary).toContain('k: lost write');
   });
 

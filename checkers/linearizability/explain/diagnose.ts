@@ -86,7 +86,11 @@ export function diagnose(
     .map((operation) => ({ ...trace.observe(operation), operation }));
   const miss = { ...known, ...trace, observed };
   return (
-    findSplitBrain(miss) ?? findRepeatedWrite(miss) ?? findLostWrite(miss) ?? findStaleRead(miss)
+    findSplitBrain(miss) ??
+    findRepeatedWrite(miss) ??
+    findLostWrite(miss) ??
+    findStaleRead(miss) ??
+    findOpenWrite(miss)
   );
 }
 
@@ -304,5 +308,19 @@ function findStaleRead({ culprit, observed, name, end }: MissCase): Diagnosis | 
     anomaly: 'stale read',
     proof: `${name(seen.operation)} saw that write ${end(seen.operation)}`,
     related: [{ operation: seen.operation, note: 'sees the write' }],
+  };
+}
+
+/**
+ * The older write was still open when the newer one began. A node that relays it twice then brings
+ * its value back without any sign of a retry, so the history fits all three anomalies and proves none.
+ */
+function findOpenWrite({ previous, write, name }: MissCase): Diagnosis | null {
+  if (previous?.view?.kind !== 'write' || previous.returnedAt < write.calledAt) return null;
+  return {
+    anomaly: 'not linearizable',
+    title: 'stale read, lost write or duplicate',
+    proof: `${name(previous)} was still open when ${name(write)} began, and may have taken effect twice`,
+    related: [],
   };
 }

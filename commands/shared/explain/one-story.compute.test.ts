@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Plan, Run } from '../../../core/run/run.ts';
 import { tries } from '../../../core/testing/tries.ts';
 import { findCounterexample, formatViolationId } from '../../../diagnosis/evidence/witness.ts';
+import { formatExplanation } from '../../../reports/explanation/text.ts';
 import { findEvidenceRegions } from '../../../reports/operations/evidence-regions.ts';
 import { bundledSystems } from '../../../systems/index.ts';
 import { workloads } from '../../../plan/registry/workloads.ts';
@@ -15,7 +16,7 @@ import {
 } from '../../testing/workload-systems.ts';
 import { listBugs } from '../../../diagnosis/bugs/run-bugs.ts';
 import { explainRun } from './explain-run.ts';
-import { expectFaithful } from './testing/expect-faithful.ts';
+import { expectFaithful, expectNothingUntried } from './testing/expect-faithful.ts';
 
 /** Asynchronous replication loses acknowledged writes when the primary is isolated. */
 function loseWrites(workload: string, flags = ''): BugSearch {
@@ -79,6 +80,7 @@ async function expectOneStory(run: Run): Promise<void> {
   const { witness, violation } = findCounterexample(run)!;
   const explanation = (await explainRun(run))!;
   expectFaithful(explanation, [...run.history.events()]);
+  expectNothingUntried(`${run.results.reason}\n${formatExplanation(explanation)}`, run.results);
   // A campaign lists this violation.
   expect(listBugs(run.results)[0]?.cause?.violation.id).toBe(formatViolationId(0, violation));
   expect(witness.operations.length === 0).toBe(witness.checker === 'invariants');

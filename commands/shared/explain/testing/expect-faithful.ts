@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { type HistoryEvent, isFaultEvent } from '../../../../core/history/event.ts';
 import { describeFault } from '../../../../core/faults/fault-spans.ts';
 import type { Json } from '../../../../core/json.ts';
+import type { Results } from '../../../../core/run/run.ts';
 import {
   type ExplainedStep,
   type Explanation,
@@ -62,6 +63,27 @@ export function expectFaithful(explanation: Explanation, events: readonly Histor
     named.filter((each) => values.has(each) && !shown.has(each)),
     context,
   ).toEqual([]);
+}
+
+/** By an entry of `not tried`, the words that would claim it. For a fault, those are its name. */
+const claimsOfUntried: Readonly<Record<string, RegExp>> = {
+  failover: /took over/u,
+  'isolating the leader': /\(leader\) cut off/u,
+  restart: /\brestarted\b/u,
+  'power loss': /power loss|lost power/u,
+  faults: /\w fault:|\w fault\)/u,
+};
+
+/** Asserts that a headline and its story tell of nothing that the run has not exercised. */
+export function expectNothingUntried(text: string, { exercised }: Results): void {
+  const { failovers, notTried } = exercised!;
+  // A system without a leader owes no failover, so `not tried` does not list it.
+  const names = [
+    ...notTried.map((entry) => entry.replace(/ \(.*/su, '')),
+    ...(failovers === 0 ? ['failover'] : []),
+  ];
+  for (const name of names)
+    expect(text, `not tried: ${name}`).not.toMatch(claimsOfUntried[name] ?? `${name} fault`);
 }
 
 const numbers = /(?<![\w.])-?\d+(?![\w.])/gu;

@@ -46,7 +46,7 @@ export async function tellRecordedStory(text: string): Promise<string> {
   const reason = parts.find(({ valid }) => valid === 'invalid')?.summary ?? '';
   const verdict: Verdict = { checker: 'run', valid: 'invalid', summary: reason, parts };
   const [, more = '{}'] = /^# records (.*)$/mu.exec(text) ?? [];
-  const { plan, ...others } = JSON.parse(more) as Partial<Records>;
+  const { plan, results, ...others } = JSON.parse(more) as Partial<Records>;
   const isSimulated = timeline.some(({ kind }) => kind === 'start');
   const logged = Map.groupBy(
     timeline.filter(({ kind }) => kind === 'log'),
@@ -64,7 +64,7 @@ export async function tellRecordedStory(text: string): Promise<string> {
       ...plan,
     },
     logs: Array.from(logged, ([node, own]) => ({ node, lines: own.map(toLogLine) })),
-    results: { verdict, reason, findings: parts.flatMap(listFindings) },
+    results: { verdict, reason, findings: parts.flatMap(listFindings), ...results },
     ...others,
   } satisfies Records;
   const [, added = '{}'] = /^# cause (.*)$/mu.exec(text) ?? [];
