@@ -16,6 +16,8 @@ export interface Hold {
   /** The call of `acquire`, and its return. */
   readonly invoked: OpEvent;
   readonly acquired: OpEvent;
+  /** The call of the last renewal that succeeded; null if there was none. */
+  readonly renewed: OpEvent | null;
   /** The call of the `release` that ended it; null if there was none. */
   readonly ended: OpEvent | null;
   /**
@@ -54,6 +56,7 @@ export function computeHolds(operations: readonly Operation[], lease: Lease): re
     holds.push({
       invoked,
       acquired,
+      renewed: hold.renewed ?? null,
       ended,
       certainUntil: Math.min(proven, uncertainFrom),
       certainForNs,

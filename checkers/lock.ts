@@ -199,10 +199,14 @@ function describeOverlap({ at }: Analysis, first: Hold, second: Hold): HistoryVi
   const { acquired: one, ended: end } = first;
   const other = second.acquired;
   const held = isDefinitelyHeld(first, other) ? 'had held' : 'may have held';
+  // If both asked at once, the second lease may have come and gone first, unless its holder used it later.
+  const ofSecond = one.index < second.invoked.index ? [] : [second.renewed, second.ended];
+  const renewal = first.renewed === null ? '' : `, and renewed it at ${at(first.renewed)}`;
   return {
     severity: (end ?? other).timeNs - other.timeNs,
-    message: `process ${other.process} got the lock${formatKeySuffix(one)} at ${at(other)}, but process ${one.process} ${held} it since ${at(one)}`,
+    message: `process ${other.process} got the lock${formatKeySuffix(one)} at ${at(other)}, but process ${one.process} ${held} it since ${at(one)}${renewal}`,
     events: [one, ...(end === null ? [] : [end]), other],
+    premises: [first.renewed, ...ofSecond].filter((event) => event !== null),
     evidence: {
       firstHolder: one.process,
       firstAcquired: one.index,

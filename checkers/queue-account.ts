@@ -15,6 +15,7 @@ import {
   successOf,
   inconclusive,
   createVerdict,
+  maxExamples,
   createTallies,
   type Tallies,
 } from './violations.ts';
@@ -55,6 +56,8 @@ interface Item {
   /** Returns of enqueues that succeeded. */
   readonly acknowledged: OpEvent[];
   delivered: number;
+  /** The calls of those enqueues, and the deliveries that they explain. */
+  readonly movements: OpEvent[];
   isDuplicated?: true;
 }
 
@@ -196,10 +199,12 @@ function checkQueue(account: Account, operations: readonly Operation[]): void {
         begun: 0,
         acknowledged: [],
         delivered: 0,
+        movements: [],
       };
       items.set(valueKey(value), item);
       if (event.phase === 'invoke') {
         item.begun++;
+        item.movements.push(event);
         account.attempted++;
       } else {
         item.acknowledged.push(event);
@@ -235,12 +240,15 @@ function deliver(account: Account, item: Item | undefined, event: OpEvent, value
   }
   if (item.delivered >= item.begun) {
     const message = `${who}, although it had already come out as often as it had been enqueued`;
-    if (item.isDuplicated !== true)
-      account.duplicated.add({ severity: 0, message, events: [event], evidence });
+    if (item.isDuplicated !== true) {
+      const premises = item.movements.slice(-maxExamples);
+      account.duplicated.add({ severity: 0, message, events: [event], premises, evidence });
+    }
     item.isDuplicated = true;
     return;
   }
   item.delivered++;
+  item.movements.push(event);
   account.delivered++;
 }
 

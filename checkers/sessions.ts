@@ -140,6 +140,7 @@ function describeViolation(
     severity: -all.length,
     message: `no order of the writes${key} explains the reads${broken}`,
     events: all.slice(0, maxShownSteps).flatMap(({ event }) => event ?? []),
+    premises: all.slice(0, maxShownSteps).flatMap(({ earlier }) => earlier ?? []),
     evidence: {
       proof: steps.map(({ words }) => words).join('; '),
       steps,

@@ -315,6 +315,8 @@ function describeMissing(
     severity: missedBy.timeNs - known.timeNs,
     message: `${what} ${how}`,
     events: [known, missedBy],
+    // A later read with the element is what makes it stale, and not lost.
+    premises: seen !== null && seen.index > missedBy.index ? [seen] : [],
     evidence: {
       value: truncateValue(value),
       acknowledged,

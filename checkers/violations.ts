@@ -22,11 +22,15 @@ export interface HistoryViolation {
    * exposed the violation. Absent if the violation is not about particular operations.
    */
   readonly events?: readonly OpEvent[];
+  /** An event of each further operation without which those are no violation. */
+  readonly premises?: readonly OpEvent[];
   readonly evidence: ExampleFields;
 }
 
 /** The particulars of a violation. Reports understand those that `Example` names. */
-type ExampleFields = JsonObject & Omit<Example, 'words' | 'events' | 'transactions'>;
+type ExampleFields = JsonObject & Omit<Example, 'words' | 'events' | 'premises' | 'transactions'>;
+
+type StoredExample = ExampleFields & Pick<Example, 'words' | 'events' | 'premises'>;
 
 /**
  * Counts violations of one kind and keeps the most severe, preferring the earlier of two equal ones.
@@ -38,7 +42,7 @@ export interface Tally {
   /** The worst examples come first. */
   details(): {
     readonly count: number;
-    readonly examples: readonly (ExampleFields & Pick<Example, 'words' | 'events'>)[];
+    readonly examples: readonly StoredExample[];
     readonly leftOut: number;
   };
 }
@@ -61,13 +65,19 @@ export function createTally(): Tally {
     worst: () => kept[0],
     details: () => ({
       count,
-      examples: kept.map(({ message, events, evidence }) => ({
-        words: message,
-        ...evidence,
-        ...(events && { events: events.map(({ index }) => index) }),
-      })),
+      examples: kept.map(toExample),
       leftOut: count - kept.length,
     }),
+  };
+}
+
+function toExample({ message, events, premises = [], evidence }: HistoryViolation): StoredExample {
+  const further = new Set(premises).difference(new Set(events));
+  return {
+    words: message,
+    ...evidence,
+    ...(events && { events: events.map(({ index }) => index) }),
+    ...(further.size > 0 && { premises: Array.from(further, ({ index }) => index) }),
   };
 }
 

@@ -29,6 +29,8 @@ export interface Observation {
   readonly verb: 'sent' | 'polled';
   /** Events of the other operations that show the anomaly. */
   readonly related?: readonly OpEvent[];
+  /** See `HistoryViolation`. */
+  readonly premises?: readonly OpEvent[];
 }
 
 /** Collects what the rules of the model find. */
@@ -44,12 +46,13 @@ export function createAnomalies(formatTime: (event: OpEvent) => string): Anomali
   return {
     tallies,
     formatTime,
-    report(kind, { message, event, verb, related = [] }, reason) {
+    report(kind, { message, event, verb, related = [], premises = [] }, reason) {
       const { key, offset, value } = message;
       tallies[kind].add({
         severity: 0,
         message: `process ${event.process} ${verb} ${describeMessage(message)} at ${formatTime(event)}, ${reason}`,
         events: [...related.filter((other) => other !== event), event],
+        premises,
         evidence: { key, offset, value: truncateValue(value), index: event.index },
       });
     },

@@ -116,7 +116,12 @@ function checkPolls(polling: Polling, log: Log, anomalies: Anomalies): void {
       const jump = describeJump(log, { key, last, offset });
       if (jump === null) continue;
       const related = [last.event, ...(jump.abort === undefined ? [] : [jump.abort])];
-      const observation: Observation = { message, event, verb: 'polled', related };
+      const skipped =
+        jump.kind === 'skipped'
+          ? log.findSighting(key, log.nextOffset(key, last.offset))
+          : undefined;
+      const premises = skipped === undefined ? [] : [skipped];
+      const observation: Observation = { message, event, verb: 'polled', related, premises };
       anomalies.report(mayBeRebalanced ? 'rebalanced' : jump.kind, observation, jump.reason);
     }
   }

@@ -30,6 +30,8 @@ export interface Log {
   offsetOf(message: Message): ExactNumber | null;
   /** Returns the lowest known offset of a key after a known one, or after `-Infinity` for the first. */
   nextOffset(key: string, after: ExactNumber): ExactNumber;
+  /** Returns the event that made an offset known. */
+  findSighting(key: string, offset: ExactNumber): OpEvent | undefined;
 }
 
 /** The sends of one value to one key. */
@@ -88,6 +90,7 @@ export function buildLog(transactions: readonly Transaction[], anomalies: Anomal
       return message.offset ?? placements.get(sent)?.message.offset ?? null;
     },
     nextOffset: (key, after) => links.get(key)?.get(after) ?? Infinity,
+    findSighting: (key, offset) => entries.get(key)?.get(offset)?.event,
   };
 }
 

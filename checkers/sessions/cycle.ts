@@ -6,6 +6,12 @@ import type { OpEvent } from '../../core/history/event.ts';
  */
 export type NodeId = string | number;
 
+/** An operation of a process. */
+interface Access {
+  readonly words: string;
+  readonly event: OpEvent;
+}
+
 /** One value must come before another in the order that `process` sees, or that all see if it is null. */
 export type Edge = {
   readonly from: NodeId;
@@ -14,7 +20,7 @@ export type Edge = {
 } & (
   | { readonly kind: 'initial' | 'gathering' }
   /** From a value that a process wrote or read to the gathering point behind it. */
-  | { readonly kind: 'gathered'; readonly words: string }
+  | { readonly kind: 'gathered'; readonly before: Access }
   /** From a gathering point to what the process did next. */
   | { readonly kind: 'afterAll'; readonly words: string; readonly event: OpEvent }
   /** From what a process did to what it did later. */
@@ -22,7 +28,7 @@ export type Edge = {
       readonly kind: 'after';
       readonly words: string;
       readonly event: OpEvent;
-      readonly before: string;
+      readonly before: Access;
     }
 );
 
@@ -86,6 +92,8 @@ function findCycle(graph: Graph): readonly Edge[] | null {
 export interface CycleStep {
   readonly words: string;
   readonly event: OpEvent | null;
+  /** What the same process had done before. */
+  readonly earlier?: OpEvent | undefined;
 }
 
 /**
@@ -96,13 +104,17 @@ export function describeCycle(cycle: readonly Edge[]): readonly CycleStep[] {
   // Begin outside of a gathering, so that its words are known when a step needs them.
   const start = cycle.findIndex(({ kind }) => kind !== 'gathering' && kind !== 'afterAll');
   const steps: CycleStep[] = [];
-  let gathered = '';
+  let gathered: Access | undefined;
   for (const edge of [...cycle.slice(start), ...cycle.slice(0, start)]) {
-    if (edge.kind === 'gathered') gathered = edge.words;
+    if (edge.kind === 'gathered') gathered = edge.before;
     if (edge.kind === 'initial') steps.push({ words: 'the initial value came first', event: null });
     if (edge.kind !== 'after' && edge.kind !== 'afterAll') continue;
     const before = edge.kind === 'after' ? edge.before : gathered;
-    steps.push({ words: `${before}, then ${edge.words}`, event: edge.event });
+    steps.push({
+      words: `${before?.words}, then ${edge.words}`,
+      event: edge.event,
+      earlier: before?.event,
+    });
   }
   return steps;
 }

@@ -22,6 +22,7 @@ export type Guarantee = (typeof guarantees)[number];
 interface Seen {
   readonly name: NodeId;
   readonly words: string;
+  readonly event: OpEvent;
 }
 
 /**
@@ -47,7 +48,6 @@ interface Session {
 interface Step {
   readonly session: Session;
   readonly seen: Seen;
-  readonly event: OpEvent;
 }
 
 /**
@@ -100,7 +100,7 @@ function stepOf(operation: Operation, sessions: Map<number, Session>): Step | nu
   sessions.set(process, session);
   const value = isWrite ? invoke.value : (complete?.value ?? null);
   const words = `${isWrite ? 'wrote' : 'read'} ${formatValue(value)}`;
-  return { session, seen: { name: valueKey(value), words }, event: complete ?? invoke };
+  return { session, seen: { name: valueKey(value), words, event: complete ?? invoke } };
 }
 
 function newSession(process: number): Session {
@@ -120,8 +120,8 @@ function afterLast(last: Seen | null, step: Step, process: Observer): Edge[] {
   return last === null || last.name === step.seen.name ? [] : [createEdge(last, step, process)];
 }
 
-function createEdge(before: Seen, { seen, event }: Step, process: Observer): Edge {
-  const { words } = seen;
+function createEdge(before: Seen, { seen }: Step, process: Observer): Edge {
+  const { words, event } = seen;
   return {
     kind: 'after',
     from: before.name,
@@ -129,19 +129,20 @@ function createEdge(before: Seen, { seen, event }: Step, process: Observer): Edg
     process,
     words,
     event,
-    before: before.words,
+    before,
   };
 }
 
 /** Orders the step after all gathered values except the one that it accesses. */
 function afterAll(gathering: Gathering, step: Step, process: Observer): Edge[] {
   const { values, places } = gathering;
-  const { seen, event, session } = step;
+  const { seen, session } = step;
+  const { words, event } = seen;
   const count = places.get(seen.name) ?? values.length;
   const later = values.slice(count + 1).map((value) => createEdge(value, step, process));
   if (count === 0) return later;
   const from = pointOf(gathering, session, count);
-  return [{ kind: 'afterAll', from, to: seen.name, process, words: seen.words, event }, ...later];
+  return [{ kind: 'afterAll', from, to: seen.name, process, words, event }, ...later];
 }
 
 function gather(gathering: Gathering, { seen, session }: Step, process: Observer): Edge[] {
@@ -152,7 +153,7 @@ function gather(gathering: Gathering, { seen, session }: Step, process: Observer
   const to = pointOf(gathering, session, count);
   const from = pointOf(gathering, session, count - 1);
   return [
-    { kind: 'gathered', from: seen.name, to, process, words: seen.words },
+    { kind: 'gathered', from: seen.name, to, process, before: seen },
     { kind: 'gathering', from, to, process },
   ];
 }

@@ -1,3 +1,5 @@
+import type { OpEvent } from '../../core/history/event.ts';
+
 export interface Violation {
   /** The arguments of `dtest check`, besides the file and the checker. */
   readonly flags?: readonly string[];
@@ -275,3 +277,11 @@ export const violations: Readonly<Record<string, Violation>> = {
     ],
   },
 };
+
+/** Returns the events of a section's history. An event's time is its index. */
+export function readViolation(section: string): OpEvent[] {
+  return (violations[section]?.lines ?? []).map((line, index) => {
+    const { type, f, ...rest } = JSON.parse(line) as Record<string, unknown>;
+    return { index, timeNs: index, value: null, phase: type, op: f, ...rest } as unknown as OpEvent;
+  });
+}

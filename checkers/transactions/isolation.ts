@@ -7,8 +7,9 @@ import { attempt } from '../attempt.ts';
 import { maxExamples, inconclusive } from '../violations.ts';
 import { type Work, runToCompletion, runWithinLimits } from '../work.ts';
 import { defaultCycleSteps, searchCycles } from './cycle-search.ts';
-import { cycleEvidence } from './evidence.ts';
+import { cycleEvidence, transactionEvidence } from './evidence.ts';
 import { describeFaultyRead } from './register-format.ts';
+import { listInvolved } from './register-reads.ts';
 import { type Registers, readRegisters } from './registers.ts';
 import { micro, outcome } from './transaction.ts';
 import {
@@ -132,6 +133,9 @@ function explainViolation(
   const examples = faulty.slice(0, maxExamples).map((each) => ({
     anomaly: each.fault === 'unrepeatable' ? 'non-repeatable-read' : each.fault,
     words: describeFaultyRead(registers, each),
+    transactions: listInvolved(registers, each).map((at) =>
+      transactionEvidence(registers.transactions, at),
+    ),
   }));
   const reads = { count: faulty.length, examples, leftOut: faulty.length - examples.length };
   const words = examples[0]?.words ?? '';

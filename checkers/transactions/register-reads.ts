@@ -124,3 +124,12 @@ function createReadTracker({ writer, isLast, transactions }: Registers, keys: nu
     },
   };
 }
+
+/** Lists the transaction that wrote what a faulty read returned, if any did, and then the reader. */
+export function listInvolved(
+  { writer }: Registers,
+  { version, transaction }: FaultyRead,
+): number[] {
+  const involved = new Set([writer[version] ?? noTransaction, transaction]);
+  return [...involved].filter((at) => at !== noTransaction);
+}

@@ -21,7 +21,7 @@ import {
 } from './levels.ts';
 import { forEachUpdate } from './register-access.ts';
 import { versionSources } from './register-order.ts';
-import { type FaultyRead, classifyReads } from './register-reads.ts';
+import { type FaultyRead, classifyReads, listInvolved } from './register-reads.ts';
 import { describeFaultyRead, formatRegisterKey } from './register-format.ts';
 import { type Registers, initial, noTransaction, readRegisters } from './registers.ts';
 import {
@@ -256,9 +256,9 @@ function addFaults(
 ): void {
   for (const each of faulty) {
     const anomaly = each.fault === 'unrepeatable' ? 'internal' : each.fault;
-    const writer = registers.writer[each.version] ?? noTransaction;
-    const members = [writer, each.transaction].filter((at) => at !== noTransaction);
-    anomalies.add(anomaly, [...new Set(members)], () => describeFaultyRead(registers, each));
+    anomalies.add(anomaly, listInvolved(registers, each), () =>
+      describeFaultyRead(registers, each),
+    );
   }
 }
 

@@ -96,6 +96,8 @@ export interface Example {
   readonly list?: { readonly key: Json; readonly elements: readonly Json[] };
   /** The index of an event of each operation that it names. The last one exposed it. */
   readonly events?: readonly number[];
+  /** The same for the further operations without which those are no violation, such as the renewal of a lease. */
+  readonly premises?: readonly number[];
   readonly transactions?: readonly Omit<EvidenceTransaction, 'name' | 'label'>[];
 }
 

@@ -113,6 +113,7 @@ export const isExample = objectOf<Omit<Example, 'proof' | 'node' | 'value' | 'le
   words: isString,
   list: optional(objectOf({ key: isJson, elements: isList })),
   events: optional(listOf(isFiniteNumber)),
+  premises: optional(listOf(isFiniteNumber)),
   transactions: optional(listOf(objectOf(callFields))),
 });
 

@@ -199,12 +199,16 @@ function listElements({ list }: Example): Access[] {
   return list.elements.map((value) => ({ key, value }));
 }
 
-function listExampleReferences({ events, transactions = [] }: Example): Reference[] {
+function listExampleReferences({ events, premises = [], transactions = [] }: Example): Reference[] {
   if (events !== undefined) {
-    return events.map((index, at) => ({
+    const refer = (index: number, relevance: Reference['relevance']): Reference => ({
       matches: ({ invoke, complete }) => invoke.index === index || complete?.index === index,
-      relevance: at === events.length - 1 ? 'culprit' : 'named',
-    }));
+      relevance,
+    });
+    return [
+      ...premises.map((index) => refer(index, 'cause')),
+      ...events.map((index, at) => refer(index, at === events.length - 1 ? 'culprit' : 'named')),
+    ];
   }
   return transactions.map((each) => ({
     matches: matchByStart(each),

@@ -7,7 +7,7 @@ import { createBundledModel } from '../../../checkers/models/index.ts';
 import { sessions } from '../../../checkers/sessions.ts';
 import { generatorsByModel } from '../../../checkers/testing/generators.ts';
 import { randomHistory } from '../../../checkers/testing/random-history.ts';
-import { violations } from '../../../checkers/testing/violations.ts';
+import { readViolation } from '../../../checkers/testing/violations.ts';
 import type { Checker } from '../../../core/verdict/checker.ts';
 import type { HistoryEvent, OpEvent } from '../../../core/history/event.ts';
 import { historyOf } from '../../../core/history/history.ts';
@@ -17,13 +17,6 @@ import { tries } from '../../../core/testing/tries.ts';
 import { explain } from '../../../reports/explanation/explain.ts';
 import { expectFaithful } from './testing/expect-faithful.ts';
 import { findCounterexample } from '../../../diagnosis/evidence/witness.ts';
-
-function readExample(section: string): OpEvent[] {
-  return (violations[section]?.lines ?? []).map((line) => {
-    const { type, f, ...rest } = JSON.parse(line) as Record<string, unknown>;
-    return { value: null, phase: type, op: f, ...rest } as unknown as OpEvent;
-  });
-}
 
 /** Gives the events random times and nodes, and inserts faults at random places. */
 function disturb(operations: readonly OpEvent[], seed: number): HistoryEvent[] {
@@ -82,7 +75,7 @@ describe('the steps have what the headline names, and agree with the history and
   it.each(Object.values(checkers))('for $name', async (entry) => {
     const logs = () => [{ node: 'n1', lines: ['panic: no leader'] }];
     const checker = entry.create({ model: 'register', logs });
-    const operations = readExample(sectionOf(entry));
+    const operations = readViolation(sectionOf(entry));
     let invalid = 0;
     await fc.assert(
       fc.property(fc.nat(), async (seed) => {
@@ -113,7 +106,7 @@ it.each(Object.values(checkers).filter(({ name, section }) => !section && name !
   'the witness of $name does not depend on the wording of its verdict',
   async (entry) => {
     const logs = () => [{ node: 'n1', lines: ['panic: no leader'] }];
-    const history = historyOf(disturb(readExample(sectionOf(entry)), 1));
+    const history = historyOf(disturb(readViolation(sectionOf(entry)), 1));
     const original = await entry.create({ model: 'register', logs }).check(history, {});
     const reworded = JSON.parse(JSON.stringify(original), (field, value: unknown) =>
       field === 'summary' || field === 'words' ? hash('sha1', String(value)) : value,
