@@ -1,19 +1,23 @@
 // One passing and one failing run for every workload and every kind of node. The cases come from the
-// registries, so that a new part fails here until it has its systems.
+// registries, so that a new part fails here until it has its systems. The story of each failure has
+// all that the results say about it.
 // @module-tag gate
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type NodeKind, getNodeKind, worldTraits } from '../../core/cluster/world-traits.ts';
 import type { WorldName } from '../../core/cluster/cluster.ts';
+import { expectStory } from '../../core/testing/expect-story.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { defineSystem, http } from '../../index.ts';
 import { workloads } from '../../plan/registry/workloads.ts';
+import { tellResults } from '../../runner/testing/tell-results.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 import { type JudgedRun, type SystemKind, runWorkload } from '../testing/workload-systems.ts';
 import type { RunOptions } from './run.ts';
 
 const store = createSuiteDirectory();
+const stories = join(import.meta.dirname, '../testing/stories');
 const canSimulatePrograms = whyMachineUnsupported() === null;
 
 /** A broken system need not fail with every seed. */
@@ -35,7 +39,8 @@ async function findViolation(workload: string): Promise<JudgedRun> {
 }
 
 describe.each(Object.keys(workloads))('the workload %s', (workload) => {
-  const skip = workload === 'api' && !canSimulatePrograms;
+  const runsProgram = workload === 'api';
+  const skip = runsProgram && !canSimulatePrograms;
 
   it('passes a correct system', { skip }, async () => {
     const { valid, reason } = (await runWorkload(workload, 'correct', 1)).results;
@@ -43,8 +48,13 @@ describe.each(Object.keys(workloads))('the workload %s', (workload) => {
   });
 
   it('fails a broken system by its own check', { skip }, async () => {
-    const { results } = await findViolation(workload);
+    const { results, history } = await findViolation(workload);
     expect(results).toMatchObject({ valid: 'invalid', exitCode: 1 });
+    const story = tellResults(results, history);
+    // Saving drops the typed evidence, which is then derived from the details.
+    expect(tellResults(structuredClone(results), history)).toBe(story);
+    // The run of a program depends on this machine's Python.
+    if (!runsProgram) expectStory(story, join(stories, `${workload}.story`));
   });
 });
 

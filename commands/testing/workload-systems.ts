@@ -1,4 +1,5 @@
 // A correct and a broken system for each workload.
+import type { History } from '../../core/history/history.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import { workloads } from '../../plan/registry/workloads.ts';
 import { runScript } from '../../runner/testing/scripted-cluster.ts';
@@ -44,6 +45,7 @@ const systems: Readonly<Record<string, Systems>> = {
 export interface JudgedRun {
   readonly plan: Plan;
   readonly results: Results;
+  readonly history: History;
 }
 
 type Runner = (workload: string, kind: SystemKind, seed: number) => Promise<JudgedRun>;
@@ -66,18 +68,19 @@ export function runWorkload(workload: string, kind: SystemKind, seed: number): P
 
 async function runBundled(workload: string, kind: SystemKind, seed: number): Promise<JudgedRun> {
   const plan = planWorkload(workload, kind, seed);
-  return { plan, results: (await simulate(plan)).results };
+  const { results, execution } = await simulate(plan);
+  return { plan, results, history: execution.history };
 }
 
 async function runScripted(workload: string, kind: SystemKind, seed: number): Promise<JudgedRun> {
   const script = scriptedServices[workload]!(kind === 'broken');
   // A script has no wire protocol, so the dialect of the workload does not concern it.
   const anyDialect = { ...workloads[workload]!, dialect: 'any' } as const;
-  const results = await runScript(
+  const { plan, execution, ...results } = await runScript(
     { ...script, workload: anyDialect },
     { ...scriptedLoad, workload, seed },
   );
-  return { plan: results.plan, results };
+  return { plan, results, history: execution.history };
 }
 
 /** Simulates the workload `api` on a Python program. The broken one forgets a field when it restarts. */
@@ -91,7 +94,8 @@ async function runTickets(workload: string, kind: SystemKind, seed: number): Pro
     date: '2027-01-15',
     seed,
   });
-  return { plan, results: (await simulate(plan, { parts })).results };
+  const { results, execution } = await simulate(plan, { parts });
+  return { plan, results, history: execution.history };
 }
 
 /** Plans a short simulated run of a workload on its correct or its broken system. */

@@ -2,18 +2,11 @@
 import { expect, it } from 'vitest';
 import type { SystemTraits } from '../../core/system/system.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
+import { createWindow } from '../testing/circumstances.ts';
 import { observeExit } from '../testing/crashes.ts';
 import { nemeses } from '../testing/finished-run.ts';
 import { judge } from './judge.ts';
 import type { Observation } from './observation.ts';
-
-/** A fault that lasts two seconds. */
-function createWindow(name: string, target: string, beginNs: number): FaultWindow {
-  const [fault = '', variant] = name.split(':');
-  const counts = { dropped: null, impaired: null, tally: null, reportsEffect: false };
-  const times = { beginNs, activeNs: beginNs, healNs: beginNs + 2e9, endNs: beginNs + 3e9 };
-  return { faultId: 0, fault, variant, targets: [target], ...times, ...counts };
-}
 
 function judgeUnder(
   seen: Observation,

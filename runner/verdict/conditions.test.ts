@@ -202,3 +202,37 @@ it.each([
   expect(findings.map(({ kind }) => kind)).toEqual(kinds);
   expect(findings.at(-1)?.summary).toBe('it refused');
 });
+
+const undecided = part('unknown');
+const reserved = { ...undecided, details: { reservations: ['too few reads'] } };
+const noWrite = createHistory({ ...write, phase: 'fail' }, {});
+
+it.each<[string, boolean, Change]>([
+  ['has too few results', false, { historyVerdict: reserved }],
+  [
+    'lacks an operation that never succeeded',
+    false,
+    { historyVerdict: undecided, history: noWrite },
+  ],
+  ['has no operation at all', false, { historyVerdict: undecided, history: createHistory() }],
+  [
+    'has too few results in one part',
+    false,
+    { historyVerdict: { ...undecided, parts: [part('valid'), reserved] } },
+  ],
+  ['gave up', true, { historyVerdict: undecided }],
+  ['gave up in one part', true, { historyVerdict: { ...reserved, parts: [reserved, undecided] } }],
+  [
+    'gave up on some keys',
+    true,
+    { historyVerdict: { ...undecided, details: { unknownKeys: [1] } }, history: noWrite },
+  ],
+  [
+    'gave up on no key',
+    false,
+    { historyVerdict: { ...undecided, details: { unknownKeys: [] } }, history: noWrite },
+  ],
+])('a checker that %s leaves a doubt that no campaign passes: %s', (_, isDoubt, change) => {
+  const { verdict, findings } = decideAfter(change);
+  expect([verdict.valid, findings.length]).toEqual(['unknown', Number(isDoubt)]);
+});

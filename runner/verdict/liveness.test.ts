@@ -151,3 +151,88 @@ describe('an outage', () => {
     expect(judgeOutage([failure(61, mistake)], true)?.valid).toBe('invalid');
   });
 });
+
+describe('a period without any success', () => {
+  /** A fault from 10 s to 50 s. */
+  const hit = (faultId: number, targets: readonly string[], lastPhase = 'end'): Timed[] => {
+    const common = {
+      process: 'nemesis',
+      fault: 'pause',
+      faultId,
+      value: { summary: 'it', targets },
+    };
+    return [
+      [10, { ...common, phase: 'active' }],
+      [50, { ...common, phase: lastPhase }],
+    ];
+  };
+  const scheduled = {
+    kind: 'pause',
+    variant: 'one',
+    draw: 0,
+    atMs: 0,
+    durationMs: 1,
+    isScheduled: true,
+  } as const;
+  const schedule = { nodes: 4, concurrency: 4, faults: [scheduled] };
+
+  it.each<[string, string, Timed[], Partial<Plan>]>([
+    ['each node has a client and a request each second', 'invalid', hit(1, ['n1']), { rate: 3 }],
+    ['some node has no client', 'unknown', hit(1, ['n1']), { concurrency: 2 }],
+    ['the rate is below that', 'unknown', hit(1, ['n1']), { rate: 2 }],
+    ['a schedule has one fault without targets', 'invalid', hit(1, []), schedule],
+    [
+      'a schedule has two faults on one node',
+      'invalid',
+      [...hit(1, ['n1']), ...hit(2, ['n1'])],
+      schedule,
+    ],
+    [
+      'a schedule has faults on half of the nodes',
+      'unknown',
+      [...hit(1, ['n1']), ...hit(2, ['n2'])],
+      schedule,
+    ],
+    [
+      'a schedule adds a fault without targets',
+      'unknown',
+      [...hit(1, ['n1']), ...hit(2, [])],
+      schedule,
+    ],
+    ['generated faults overlap like that', 'invalid', [...hit(1, ['n1']), ...hit(2, ['n2'])], {}],
+  ])('in which %s is %s', (_, expected, faults, changed) => {
+    expect(evaluate([...faults, ...operations(...every(1, 50, 60))], {}, changed)?.valid).toBe(
+      expected,
+    );
+  });
+
+  it.each(['end', 'failed'])('after the phase `%s` of the last fault owes nothing', (phase) => {
+    const served = operations(...every(1, 10, 50));
+    expect(evaluate([...hit(1, ['n1'], phase), ...served])?.summary).toContain('(periods: 1)');
+  });
+
+  it.each([
+    [4, 'valid'],
+    [4.25, 'invalid'],
+  ])('of %d s, with a bound of 4 s, is %s', (step, expected) => {
+    expect(evaluate([...hit(1, ['n1']), ...operations(...every(step, 10, 60))])?.valid).toBe(
+      expected,
+    );
+  });
+
+  it('is not judged beyond the main phase', () => {
+    const served = operations(...every(1, 10, 21));
+    expect(evaluate([...hit(1, ['n1']), ...served], { mainEndNs: 20e9 })?.valid).toBe('valid');
+  });
+});
+
+it('an outage for which dtest did not wait is missing evidence, and no violation', () => {
+  const seen = {
+    kind: 'outage',
+    form: 'after-healing',
+    scope: 'cluster',
+    wait: 'cut-short',
+  } as const;
+  const verdict = evaluate([], { outages: [{ seen, cause: 'down', summary: 'down' }] });
+  expect(verdict?.findings).toMatchObject([{ kind: 'incomplete-check', status: 'doubt' }]);
+});

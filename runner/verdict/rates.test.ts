@@ -4,9 +4,12 @@ import { rngOf } from '../../core/math/rng.ts';
 import {
   computePValue,
   computeRiseProbability,
+  countFailuresForRise,
   countPassesNeeded,
   countPassesToConfirm,
   hasRisen,
+  isRecurrence,
+  removeSelected,
 } from './rates.ts';
 
 function choose(all: number, chosen: number): bigint {
@@ -74,3 +77,44 @@ it.each([
 ])('from %j to %j is a clear rise: %s', (before, now, isRise) => {
   expect(hasRisen(before, now)).toBe(isRise);
 });
+
+it.each([
+  [{ failures: 0, times: 0 }, true],
+  [{ failures: 1e7, times: 1e7 }, true],
+  [{ failures: 3, times: 2 }, false],
+  [{ failures: -1, times: 2 }, false],
+  [{ failures: 1, times: 2.5 }, false],
+  [{ failures: 1, times: 1e7 + 1 }, false],
+  [null, false],
+])('%j are the counts of a bug file: %s', (value, expected) => {
+  expect(isRecurrence(value)).toBe(expected);
+});
+
+it.each([
+  [
+    { failures: 2, times: 9, isSelected: true },
+    { failures: 1, times: 8 },
+  ],
+  [
+    { failures: 0, times: 9, isSelected: true },
+    { failures: 0, times: 9 },
+  ],
+  [
+    { failures: 2, times: 9 },
+    { failures: 2, times: 9 },
+  ],
+] as const)('only a failure that selected its seed is left out of %j', (counts, expected) => {
+  expect(removeSelected(counts)).toEqual(expected);
+});
+
+it.each([0, 1, 5, 30])(
+  'the fewest failures that exceed %i of 60 equal those of a linear search',
+  (failures) => {
+    const before = { failures, times: 60 };
+    for (let times = 1; times <= 40; times++) {
+      const counts = Array.from({ length: times + 1 }, (_, count) => count);
+      const fewest = counts.find((count) => hasRisen(before, { failures: count, times }));
+      expect(countFailuresForRise(before, times), `of ${times}`).toBe(fewest);
+    }
+  },
+);

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
+import { createCircumstances, withoutEffect } from '../testing/circumstances.ts';
 import type { IncarnationSpan } from './incarnation-spans.ts';
 import { findRefusedStarts } from './refused-starts.ts';
 
@@ -83,4 +84,26 @@ it.each<[string, IncarnationSpan[], FaultWindow[], refused: number, final: numbe
   } as unknown as Circumstances;
   const found = findRefusedStarts(incarnations, context);
   expect([found.refused.size, found.final.size]).toEqual([refused, final]);
+});
+
+const ownRefusal = [...killed, refuses(6.1)];
+
+it.each<[string, boolean, FaultWindow[], mustSurvive?: string[]]>([
+  ['a kill that hits its peer too', true, [fault('kill', ['n1', 'n2'], 4.9, 6)]],
+  ['a fault of its own that did not stop it', true, [fault('disk', ['n2'], 5.5, 8)]],
+  ['an impairment of its own links', true, [fault('flaky', ['n2'], 4, 8)]],
+  ['a partition that begins as it ends', true, [fault('partition', ['n1'], 6.1 + 0.1, 8)]],
+  ['a partition that begins later', false, [fault('partition', ['n1'], 6.3, 8)]],
+  ['a partition that was over before', false, [fault('partition', ['n1'], 1, 5)]],
+  ['a partition that was not injected', false, [withoutEffect(partition)]],
+  ['a fault that only its peer must survive', true, [fault('disk', ['n1'], 5.5, 8)], ['disk']],
+  [
+    'a partition, after a fault that it must survive',
+    true,
+    [fault('disk', ['n2'], 1, 2), partition],
+    ['disk'],
+  ],
+])('a start that fails under %s is a refusal: %s', (_, expected, faults, mustSurvive = []) => {
+  const { refused } = findRefusedStarts(ownRefusal, createCircumstances({ faults, mustSurvive }));
+  expect(refused.size).toBe(Number(expected));
 });

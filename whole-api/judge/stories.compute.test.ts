@@ -61,6 +61,9 @@ function defineCases(cases: readonly Case[], defaults: ServiceOptions): void {
   it.for(cases)('%s is %s', async ([name, expected, service, options]) => {
     const run = await runService(service, { ...defaults, ...options });
     expectStory(tellStory(run), join(directory, `${name.replaceAll(/\W+/gu, '-')}.story`));
+    // Saving drops the typed evidence, which is then derived from the details.
+    const saved = { ...run, results: structuredClone(run.results) };
+    expect(tellStory(saved)).toBe(tellStory(run));
     expect(run.results.valid, run.results.reason).toBe(expected);
   });
 }

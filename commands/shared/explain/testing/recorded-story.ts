@@ -4,6 +4,7 @@
 // and the finding of a `violation`. The text of a completion is its raw response.
 import { linearizable } from '../../../../checkers/linearizability/linearizable.ts';
 import { registerModel } from '../../../../checkers/models/register.ts';
+import type { Exposure } from '../../../../core/faults/fault-class.ts';
 import type { FaultEvent, HistoryEvent } from '../../../../core/history/event.ts';
 import { historyOf } from '../../../../core/history/history.ts';
 import type { JsonObject } from '../../../../core/json.ts';
@@ -25,14 +26,16 @@ import {
   listFindings,
   summarizeFindings,
 } from '../../../../runner/findings/findings.ts';
+import { listDiagnosis } from '../../../../runner/testing/tell-results.ts';
+import { findExposure } from '../../../../diagnosis/bugs/exposure.ts';
 import { findCauses } from '../../../../diagnosis/causes.ts';
 
 const declarations = new Map(
   Object.entries({ ...nemeses, custom: { requires: { hasManagedHooks: true } } }),
 );
 
-/** Returns the headline, the story, the causes and the debugger's stop. A comment `# records {…}` adds to the records, and `# cause {…}` to the first cause. */
-export async function tellRecordedStory(text: string): Promise<string> {
+/** Reads the records of a failed run. A comment `# records {…}` adds to them. */
+export async function readRecords(text: string) {
   const { events, damage } = parseTimeline(text);
   if (damage.length > 0) throw new Error(`expected a whole timeline, but it ${damage.join()}`);
   const timeline = listTimedEvents(events);
@@ -52,7 +55,7 @@ export async function tellRecordedStory(text: string): Promise<string> {
     timeline.filter(({ kind }) => kind === 'log'),
     ({ node }) => node,
   );
-  const records = {
+  return {
     history,
     timeline,
     nemeses: declarations,
@@ -67,20 +70,36 @@ export async function tellRecordedStory(text: string): Promise<string> {
     results: { verdict, reason, findings: parts.flatMap(listFindings), ...results },
     ...others,
   } satisfies Records;
+}
+
+/** Returns the headline, the story, the causes, the debugger's stop and the stored diagnosis. A comment `# cause {…}` adds to the first cause. */
+export async function tellRecordedStory(text: string): Promise<string> {
+  const records = await readRecords(text);
+  const { reason = '' } = records.results;
   const [, added = '{}'] = /^# cause (.*)$/mu.exec(text) ?? [];
   const causes = (findCauses(records) ?? []).map((cause, at) =>
     at === 0 ? { ...cause, ...(JSON.parse(added) as Partial<Cause>) } : cause,
   );
   const run = { ...records, results: { ...records.results, causes } };
   const moment = findDebugMoment(run as unknown as Run);
+  const exposure = { sinceNs: findRecordedExposure(records) };
   const lines = [
     `${reason}\n`,
     `${formatExplanation(explain(run))}\n`,
     ...causes.map((cause) => `cause  ${describeCause(cause)}`),
     ...causes.flatMap(({ calls = [] }) => calls.map((call) => `call   ${describeCauseCall(call)}`)),
     ...(moment === undefined ? [] : [`debug  ${moment}`]),
+    '',
+    ...listDiagnosis({ ...run.results, valid: 'invalid', reason, exposure }),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** The timeline of real nodes stands only for their history, because no machine records their events. */
+export function findRecordedExposure(records: Records): Exposure['sinceNs'] {
+  return findExposure(
+    records.plan?.hasOpaqueNodes === true ? records : { ...records, timeline: [] },
+  );
 }
 
 function toLogLine({ output = '' }: TimedEvent): string {

@@ -1,0 +1,21 @@
+invalid: not linearizable: key 2: stale read on n3: read → 86 began at 2.8286 s, but write 93 on n3 had been acknowledged 36 ms before; diverged replicas: after 5 s without faults or updates, key 22 was still 173 on n1, n2 but null on n3
+part       linearizable is invalid: not linearizable: key 2: stale read on n3: read → 86 began at 2.8286 s, but write 93 on n3 had been acknowledged 36 ms before
+part       recovery is valid: read, write succeeded after the last fault; 23 keys were read on n1, n2, n3
+part       vacuity is valid: faults that had an effect: partition 3 of 3
+finding    kind: 'anomaly', cause: 'linearizable register', atNs: 2848625000, status: 'violation'
+fault      fault: 'partition', injected: 3, failed: 0, effective: 3, effects: { errors: 0, slowOperations: 0, leaderChanges: 0, termChanges: 0, memberChanges: 0, silentNodes: 0, dropped: 131 }
+exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { read: 221, write: 92 }, nodes: { n1: 105, n2: 104, n3: 104 }, idleNodes: [], longestRecovery: { minMs: 0 }
+tried      partition (owed); partition:isolate-one; read (owed); write (owed)
+not tried  failover: not observable: no `leader` is reported, and the responses did not show one
+not tried  restart: no node was restarted
+load       durationMs: 5983.68, loadMs: 5983.68, ok: 172, fail: 0, info: 0, p99: 25.2
+witness    checker: 'linearizable', anomaly: 'stale read', key: '2', atNs: 2848625000
+           cause: #172 n2 write 86 is ok
+           suspect: #184 n2 read → 86 is ok (the first result with 86)
+           named: #186 n3 write 93 is ok
+           culprit: #194 n3 read → 86 is ok (cannot be linearized)
+           named: #196 n1 read → 93 is ok (sees the write)
+           fault 0: during
+symptom    signature: 'linearizable register', anomaly: 'stale read', key: '2', node: 'n3', role: null, faultIds: [ 0 ], uncertain: 0, suspects: 0
+focus      atNs: 2848625000, node: 'n3', key: '2', values: [ '93', '86' ]
+bug        identity: { failure: 'linearizable register', after: 'unexplained' }, title: 'the history is not linearizable as register'
