@@ -1,0 +1,231 @@
+// The wrong verdicts that dtest is known to give. The list can only shrink: a test fails if a subject gets a
+// wrong verdict that no entry covers, and another if the example of an entry no longer shows its fault.
+import type { BugName } from './bugs.ts';
+import type { Case } from './case.ts';
+import type { Fault } from './properties.ts';
+import type { TraitName } from './traits.ts';
+
+/** The titles of the planned changes. */
+const changes = {
+  findings: 'Give a run one list of findings',
+  endings: 'Save each finding when it appears, so that no ending can lose it',
+  situations: 'Plan faults by situations, and test upgrades',
+  services: 'Give any service a true verdict in one minute',
+  races: 'Make campaigns of the workload `api` go deep',
+} as const;
+
+/** An entry covers a fault only if all of its conditions hold. */
+export interface KnownFault {
+  readonly summary: string;
+  readonly removedBy: (typeof changes)[keyof typeof changes];
+  readonly kinds: readonly Fault['kind'][];
+  /** The subject has one of these bugs. Default: any bug, or none. */
+  readonly bugs?: readonly BugName[];
+  /** The subject has a trait from each of these lists. */
+  readonly traits?: readonly (readonly TraitName[])[];
+  readonly detail?: RegExp;
+  readonly when?: (given: Case) => boolean;
+  /** A case that shows it, with this seed or one of the next few. Default: `run`, with seed 1. */
+  readonly example: Pick<Case, 'kind' | 'traits'> & Partial<Case>;
+}
+
+const passes: readonly Fault['kind'][] = ['false pass', 'hidden failure'];
+const textFormats: readonly TraitName[] = ['yaml', 'html', 'json-lines'];
+/** The bugs by which a restart changes what the list of notes shows. */
+const lossesOfNotes: readonly BugName[] = ['lost-field', 'lost-label', 'lost-list', 'lost-newest'];
+
+export const knownFaults: readonly KnownFault[] = [
+  {
+    summary: 'the name of a signal in the log of a living process is taken for a crash',
+    removedBy: changes.findings,
+    kinds: ['false blame', 'false claim'],
+    traits: [['logs-signal-names']],
+    detail: /memory error.*handlers installed/,
+    example: { kind: 'store', traits: ['logs-signal-names'] },
+  },
+  {
+    summary: 'a warning of AddressSanitizer is taken for a memory error',
+    removedBy: changes.findings,
+    kinds: ['false blame', 'false claim'],
+    traits: [['logs-refused-allocation']],
+    detail: /memory error.*failed to allocate/,
+    example: { kind: 'lock', traits: ['logs-refused-allocation'] },
+  },
+  {
+    summary: 'any fault on the writer of a missed update is called a failover',
+    removedBy: changes.findings,
+    kinds: ['false claim'],
+    detail: /another node took over, but none did/,
+    example: { kind: 'lock', traits: ['hides-leader'], bug: 'follower-left-behind', seed: 208 },
+  },
+  {
+    summary: 'without `leader`, any node that acknowledges a write is said to have taken over',
+    removedBy: changes.findings,
+    kinds: ['false claim'],
+    traits: [['hides-leader']],
+    detail: /"n\d took over"/,
+    example: { kind: 'store', traits: ['five-nodes', 'hides-leader'], bug: 'no-sync' },
+  },
+  {
+    summary: 'a run that the time limit has cut short vanishes with its suspicion',
+    removedBy: changes.endings,
+    kinds: ['false pass'],
+    detail: /in a run that was cut short$/,
+    when: ({ timeLimitMs }) => timeLimitMs !== undefined,
+    example: {
+      kind: 'queue',
+      traits: [],
+      bug: 'lost-write',
+      command: 'campaign',
+      isBugRare: true,
+      timeLimitMs: 40_000,
+    },
+  },
+  {
+    summary: 'a known race that floods the log hides a new one',
+    removedBy: changes.endings,
+    kinds: ['false pass'],
+    bugs: ['data-race'],
+    traits: [['log-flood']],
+    when: ({ bugFile }) => bugFile === 'known',
+    example: {
+      kind: 'store',
+      traits: ['log-flood'],
+      bug: 'data-race',
+      command: 'campaign',
+      isBugRare: true,
+      bugFile: 'known',
+    },
+  },
+  {
+    summary: 'one success discharges an operation that mostly fails without a fault',
+    removedBy: changes.situations,
+    kinds: ['false pass'],
+    bugs: ['most-updates-fail'],
+    example: { kind: 'store', traits: [], bug: 'most-updates-fail' },
+  },
+  {
+    summary: '`run` tests only the first workload that a client supports',
+    removedBy: changes.situations,
+    kinds: ['hidden failure'],
+    traits: [['also-a-store']],
+    when: ({ command }) => command === 'run',
+    example: { kind: 'queue', traits: ['also-a-store'], bug: 'lost-write' },
+  },
+  {
+    summary: 'no lock needs to be held across a restart if a held lock gets status 409',
+    removedBy: changes.situations,
+    kinds: ['hidden failure'],
+    bugs: ['no-sync'],
+    traits: [['held-is-409']],
+    example: { kind: 'lock', traits: ['held-is-409'], bug: 'no-sync' },
+  },
+  {
+    summary: 'one refusal excuses an operation whose valid requests all get status 500',
+    removedBy: changes.services,
+    kinds: ['false pass'],
+    bugs: ['update-always-fails'],
+    when: ({ kind }) => kind === 'service',
+    example: { kind: 'service', traits: [], bug: 'update-always-fails' },
+  },
+  {
+    summary: 'the order of a list is never compared',
+    removedBy: changes.services,
+    kinds: ['false pass'],
+    bugs: ['reversed-list'],
+    example: { kind: 'service', traits: [], bug: 'reversed-list' },
+  },
+  {
+    summary: 'default settings with the time of the start are left out whole',
+    removedBy: changes.services,
+    kinds: passes,
+    bugs: ['lost-settings', 'stale-cache'],
+    traits: [['timestamps']],
+    example: { kind: 'service', traits: ['timestamps'], bug: 'lost-settings' },
+  },
+  {
+    summary: 'a list that names its process is left out whole',
+    removedBy: changes.services,
+    kinds: passes,
+    bugs: lossesOfNotes,
+    traits: [['instance-name']],
+    example: { kind: 'service', traits: ['instance-name'], bug: 'lost-list' },
+  },
+  {
+    summary: 'one line that varies hides a whole text',
+    removedBy: changes.services,
+    kinds: passes,
+    traits: [textFormats, ['request-time', 'boot-time']],
+    example: { kind: 'service', traits: ['request-time', 'yaml'], bug: 'lost-field' },
+  },
+  {
+    summary: 'only the first page of a list is read',
+    removedBy: changes.services,
+    kinds: passes,
+    bugs: lossesOfNotes,
+    traits: [['pages'], ['list-only']],
+    example: { kind: 'service', traits: ['list-only', 'pages'], bug: 'lost-newest' },
+  },
+  {
+    summary: 'no header is compared',
+    removedBy: changes.services,
+    kinds: passes,
+    bugs: ['lost-label'],
+    traits: [['label-in-header']],
+    example: { kind: 'service', traits: ['label-in-header'], bug: 'lost-label' },
+  },
+  {
+    summary: 'replicas on port 80 differ in their links',
+    removedBy: changes.services,
+    kinds: ['false blame'],
+    traits: [['links-on-port-80'], ['replicas']],
+    detail: /replicas differ/,
+    example: { kind: 'service', traits: ['links-on-port-80', 'replicas'] },
+  },
+  {
+    summary: 'a list in any order is a changed answer if it is a text or has pages',
+    removedBy: changes.services,
+    kinds: ['false blame'],
+    traits: [['any-order'], [...textFormats, 'pages']],
+    detail: /GET \/notes[:?]|api: answers differ|api: replicas differ/,
+    example: { kind: 'service', traits: ['any-order', 'json-lines'] },
+  },
+  {
+    summary: 'a text with the time of the start is a changed answer',
+    removedBy: changes.services,
+    kinds: ['false blame'],
+    traits: [['yaml', 'html'], ['boot-time']],
+    detail: /the body was|api: answers differ/,
+    example: { kind: 'service', traits: ['boot-time', 'html'] },
+  },
+  {
+    summary: 'nothing is compared after the last restart, so a reused identifier can pass',
+    removedBy: changes.services,
+    kinds: ['false pass'],
+    bugs: ['reused-id'],
+    example: { kind: 'service', traits: [], bug: 'reused-id', seed: 235 },
+  },
+  {
+    summary: 'two nodes on one database are never raced',
+    removedBy: changes.races,
+    kinds: ['hidden failure'],
+    bugs: ['lost-update'],
+    traits: [['replicas']],
+    example: { kind: 'service', traits: ['replicas'], bug: 'lost-update', seed: 61 },
+  },
+];
+
+export function coversFault(entry: KnownFault, given: Case, fault: Fault): boolean {
+  const { kinds, bugs, traits = [], detail, when } = entry;
+  return (
+    kinds.includes(fault.kind) &&
+    (bugs === undefined || bugs.some((bug) => bug === given.bug)) &&
+    traits.every((names) => names.some((name) => given.traits.includes(name))) &&
+    detail?.test(fault.detail) !== false &&
+    when?.(given) !== false
+  );
+}
+
+export function findKnownFault(given: Case, fault: Fault): KnownFault | undefined {
+  return knownFaults.find((entry) => coversFault(entry, given, fault));
+}

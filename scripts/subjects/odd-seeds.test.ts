@@ -1,0 +1,3 @@
+import { testHalf } from './testing/sample.ts';
+
+await testHalf(0);
