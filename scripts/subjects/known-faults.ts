@@ -51,13 +51,7 @@ export const knownFaults: readonly KnownFault[] = [
     detail: /memory error.*failed to allocate/,
     example: { kind: 'lock', traits: ['logs-refused-allocation'] },
   },
-  {
-    summary: 'any fault on the writer of a missed update is called a failover',
-    removedBy: changes.findings,
-    kinds: ['false claim'],
-    detail: /another node took over, but none did/,
-    example: { kind: 'lock', traits: ['hides-leader'], bug: 'follower-left-behind', seed: 208 },
-  },
+
   {
     summary: 'without `leader`, any node that acknowledges a write is said to have taken over',
     removedBy: changes.findings,
