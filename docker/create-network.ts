@@ -117,6 +117,8 @@ async function createBridge(
     Name: name,
     Driver: 'bridge',
     Internal: isInternal,
+    // The daemon may enable it by default, and the rules of link faults cover only IPv4.
+    EnableIPv6: false,
     Labels: labels,
     IPAM: { Driver: 'default', Config: [{ Subnet: subnet, Gateway: gateway }] },
   });

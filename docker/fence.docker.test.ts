@@ -91,6 +91,20 @@ it.for([
   expect(await text(connect(address!))).toBe('hi');
 });
 
+it('an isolated cluster has no IPv6, and rejects it too', async () => {
+  await using cluster = await start(mkdtempSync(join(root, 'project-')), true, {});
+  const docker = new Docker();
+  const container = await docker.getContainer(resourceName(runId, cluster.nodes[0]!.id)).inspect();
+  const holder = docker.getContainer(container.HostConfig.NetworkMode!.replace('container:', ''));
+  const rules = await execute(holder, [
+    'sh',
+    '-c',
+    'ip6tables-nft-save; ip6tables-legacy-save; true',
+  ]);
+  expect(rules).toContain('-A OUTPUT -j REJECT');
+  expect(await execute(holder, ['ip', '-6', 'address', 'show', 'eth0'])).not.toContain('inet6');
+});
+
 it('an isolated cluster refuses a socket of this machine', async () => {
   const project = mkdtempSync(join(root, 'project-'));
   await listen({ path: join(project, 'own') });
