@@ -1,3 +1,4 @@
+import { addPublicTexts } from '../core/secrets/mask.ts';
 import { hasLogs, worldTraits, type NodePlan } from '../core/cluster/world-traits.ts';
 import { UsageError, blameInput } from '../core/failure.ts';
 import type { Plan } from '../core/run/run.ts';
@@ -28,14 +29,16 @@ export function planPromises(
   const { expectedExit = [], logViolation = [] } = choices;
   if (expectedExit.length > 0) assertExitsExcusable(system, setting);
   if (logViolation.length > 0) assertLogPatterns(system, setting, logViolation);
+  // A replay needs these patterns as they are.
+  addPublicTexts([...expectedExit.map(String), ...logViolation]);
   const checksMismatches = system.traits?.mayCompareStaleValues !== true;
   const { checkerOptions } = planCheckerOptions(parts, choices, { ...setting, checksMismatches });
   if (checkerOptions?.staleReads === 'followers') assertLeaderIsKnown(system);
   // The default lease is only what dtest asks for, and a service that is not asked has its own.
   const isLeaseUnknown =
     listCheckerFlags(parts.workload).includes('lease') &&
-    system.driver.ignoresLease === true &&
-    (checkerOptions?.lease ?? setting.settings.lockLeaseMs) === undefined;
+    (checkerOptions?.lease ?? setting.settings.lockLeaseMs) === undefined &&
+    system.driver.ignoresLease?.() === true;
   return {
     checksMismatches,
     ...(expectedExit.length > 0 && { expectedExits: expectedExit }),

@@ -5,7 +5,14 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { defineChecker, defineSystem, defineWorkload, generators, http } from '../../index.ts';
+import {
+  defineChecker,
+  defineSystem,
+  defineWorkload,
+  generators,
+  http,
+  program,
+} from '../../index.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 import { trySystem } from '../try/try-system.ts';
@@ -95,6 +102,13 @@ it('a run refuses an update without a key in an existing cluster, before it send
   const running = runWithoutReports({ system, store, workload: 'queue', nemesis: 'none' });
   await expect(running).rejects.toThrow('dequeue could change data that dtest did not create');
   expect(requests).toEqual([]);
+});
+
+it('a `program` client of an existing cluster must declare whether it uses its keys', async () => {
+  const client = program(['false'], ['enqueue', 'dequeue']);
+  const system = defineSystem({ name: 'staging', addresses: ['127.0.0.1:1'], client });
+  const running = runWithoutReports({ system, store, workload: 'queue', nemesis: 'none' });
+  await expect(running).rejects.toThrow('cannot see whether a `program` client uses its keys');
 });
 
 it('a run calls no function of an existing cluster that updates without naming its key', async () => {

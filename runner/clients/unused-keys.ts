@@ -121,9 +121,14 @@ export function assertUpdatesHaveKeys(
   driver.rehearseUpdates?.();
   // A new identifier replaces nothing. In an existing cluster, it would still lack the run's prefix.
   const harmless = startsNodes ? [...reads, 'generate'] : reads;
-  const keyless = operations.filter(
-    (op) => !harmless.includes(op) && driver.ignoresKeys?.([op]) === true,
-  );
+  const updates = operations.filter((op) => !harmless.includes(op));
+  if (!startsNodes && traits.hidesKeyUse === true && updates.length > 0) {
+    throw new UsageError(
+      `expected \`hasKeys\` in the system file, because dtest cannot see whether a \`program\` client uses its keys, and ${updates.join(' and ')} could change data that dtest did not create. ` +
+        'Set `hasKeys: true` if every operation acts only on its key. If the service has only one object, and dtest may destroy its content, set `hasKeys: false`',
+    );
+  }
+  const keyless = updates.filter((op) => driver.ignoresKeys?.([op]) === true);
   if (keyless.length === 0) return;
   throw new UsageError(
     `expected every update to have a key, but ${keyless.join(' and ')} could change data that dtest did not create. ` +

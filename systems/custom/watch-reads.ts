@@ -1,12 +1,9 @@
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { getCallSites } from 'node:util';
-import { discoverInFile } from '../../core/secrets/origins.ts';
+import { discoverInFile, maxFileBytes } from '../../core/secrets/origins.ts';
 
 type Read = (...args: unknown[]) => unknown;
-
-/** A larger file holds data, and not credentials. */
-const maxBytes = 64_000;
 
 /** For each import in progress, the URLs of the user's own modules. */
 const watched = new Set<ReadonlySet<string>>();
@@ -57,6 +54,6 @@ function isUsersCall(): boolean {
 
 function learn(content: unknown): unknown {
   const isText = typeof content === 'string' || Buffer.isBuffer(content);
-  if (isText && content.length <= maxBytes) discoverInFile(content.toString());
+  if (isText && content.length <= maxFileBytes) discoverInFile(content.toString());
   return content;
 }

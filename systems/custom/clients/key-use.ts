@@ -1,7 +1,7 @@
 import type { OpName } from '../../../core/history/event.ts';
 import { toOperationNames } from './client-call.ts';
 import type { ParsedRequest } from './http-requests.ts';
-import { type UserFunction, readsKey } from './rehearsal.ts';
+import { type UserFunction, readsField } from './rehearsal.ts';
 
 /** These operations name their keys in their values. */
 const compound: readonly OpName[] = ['txn', 'open-accounts', 'transfer', 'read-accounts'];
@@ -30,7 +30,7 @@ export class KeyUse {
       if (op === undefined || op === 'read' || this.#usesKey.has(op) || this.#rehearsed.has(op))
         continue;
       this.#rehearsed.add(op);
-      if (typeof work === 'function' && !readsKey(work as UserFunction, client))
+      if (typeof work === 'function' && !readsField(work as UserFunction, client, 'key'))
         this.#record(op, false);
     }
   }

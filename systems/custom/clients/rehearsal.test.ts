@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readsKey } from './rehearsal.ts';
+import { readsField } from './rehearsal.ts';
 
 interface Request {
   key: string;
@@ -49,7 +49,18 @@ it.for([
   ...Object.entries(using).map(([name, work]) => ({ name, work, expected: true })),
   ...Object.entries(ignoring).map(([name, work]) => ({ name, work, expected: false })),
 ])('$name reads its key: $expected, and sends nothing', async ({ work, expected }) => {
-  expect(readsKey(work as never, {})).toBe(expected);
+  expect(readsField(work as never, {}, 'key')).toBe(expected);
+  await new Promise(setImmediate);
+  expect(sent).toEqual([]);
+});
+
+const lock = ({ key, leaseMs }: Request & { leaseMs?: number }) => send(`LOCK ${key} ${leaseMs}`);
+
+it.for<{ name: string; work: Update; expected: boolean }>([
+  { name: 'passes it on', work: (request) => lock(request), expected: true },
+  { name: 'only names it', work: ({ key }) => send(`LOCK ${key} leaseMs=5000`), expected: false },
+])('a function that $name reads its lease: $expected', async ({ work, expected }) => {
+  expect(readsField(work as never, {}, 'leaseMs')).toBe(expected);
   await new Promise(setImmediate);
   expect(sent).toEqual([]);
 });

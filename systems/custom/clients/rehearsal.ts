@@ -1,10 +1,10 @@
 /*
- * Observes whether a function of a client reads its key, without letting it send anything. A real call
+ * Observes whether a function of a client reads its key or its lease, without letting it send anything. A real call
  * could not: a `dequeue` that ignores its key has consumed somebody's job by the time that shows.
  *
  * A copy of the function runs first, in a context in which every name outside it is a stand-in that does
  * nothing. If the copy hands its argument to such a stand-in, only the real helper can show what it reads.
- * The function itself is then called, and ended by an exception when it reads the key or uses anything else.
+ * The function itself is then called, and ended by an exception when it reads that field or uses anything else.
  */
 import { types } from 'node:util';
 import { Script, createContext, runInContext } from 'node:vm';
@@ -19,16 +19,17 @@ const maxSteps = 20;
 /** It ends a loop that never waits. */
 const timeoutMs = 2000;
 
-export function readsKey(work: UserFunction, client: object): boolean {
-  const seen = runCopy(work);
-  return seen === 'passed on' ? runUntilFirstUse(work, client) : seen === 'read';
+/** Returns whether a function reads this field of its request. */
+export function readsField(work: UserFunction, client: object, field: string): boolean {
+  const seen = runCopy(work, field);
+  return seen === 'passed on' ? runUntilFirstUse(work, client, field) : seen === 'read';
 }
 
-function runCopy(work: UserFunction): 'read' | 'passed on' | 'ignored' {
+function runCopy(work: UserFunction, field: string): 'read' | 'passed on' | 'ignored' {
   let seen = 'ignored' as ReturnType<typeof runCopy>;
   let steps = 0;
   const takeStep = (): boolean => ++steps <= maxSteps;
-  const request = createRequest(createStandIn(ignore), () => (seen = 'read'));
+  const request = createRequest(field, createStandIn(ignore), () => (seen = 'read'));
   const notice = (args: readonly unknown[]): void => {
     if (seen === 'ignored' && args.some((each) => contains(each, request))) seen = 'passed on';
     // A helper for retries or transactions would call the function that it gets.
@@ -76,13 +77,13 @@ function compileCopy(source: string): Script | undefined {
   return undefined;
 }
 
-function runUntilFirstUse(work: UserFunction, client: object): boolean {
+function runUntilFirstUse(work: UserFunction, client: object, field: string): boolean {
   let isRead = false;
   const end = (): never => {
-    throw new Error('dtest called this function only to see whether it reads its key');
+    throw new Error('dtest called this function only to see which fields it reads');
   };
   const standIn = createStandIn(end);
-  const request = createRequest(standIn, () => {
+  const request = createRequest(field, standIn, () => {
     isRead = true;
     end();
   });
@@ -90,14 +91,14 @@ function runUntilFirstUse(work: UserFunction, client: object): boolean {
   return isRead;
 }
 
-/** Every field but the key is `field`. A copy of the whole request reads the key too. */
-function createRequest(field: unknown, onKeyRead: () => void): object {
+/** Every field of the request is `value`. A copy of the whole request reads the watched field too. */
+function createRequest(watched: string, value: unknown, onRead: () => void): object {
   return new Proxy(
-    { key: 0, value: 0 },
+    { [watched]: 0, value: 0 },
     {
       get(_, name) {
-        if (name === 'key') onKeyRead();
-        return typeof name === 'string' && name !== 'then' && name !== 'toJSON' ? field : undefined;
+        if (name === watched) onRead();
+        return typeof name === 'string' && name !== 'then' && name !== 'toJSON' ? value : undefined;
       },
     },
   );
