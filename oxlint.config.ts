@@ -12,6 +12,7 @@ const outside = [
   'core/host/open-file.ts',
   'core/host/package-root.ts',
   'core/host/platform.ts',
+  'core/host/project-root.ts',
   'core/host/source-lines.ts',
   'core/host/strip-types.ts',
   'core/host/text-file.ts',

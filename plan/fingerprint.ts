@@ -10,7 +10,7 @@ import { readTextFile } from '../core/host/text-file.ts';
 import type { Plan } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
 import { listImportedFiles } from '../systems/custom/source-file.ts';
-import { holdsDependencies } from '../worlds/local/working-copy.ts';
+import { holdsDependencies } from '../worlds/local/files/project-entries.ts';
 
 /** A script loads other files of its language. */
 const scripts = /\.(?:[cm]?[jt]s|py|rb|php|pl|sh|exs?)$/;

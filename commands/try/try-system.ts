@@ -33,7 +33,7 @@ import { type TryCheck, getCheckValidity } from './try-check.ts';
 import { type TryFlags, tryOptions } from './options.ts';
 import { tryWithProposals } from './try-hypotheses.ts';
 import { assertUnmasked } from '../../plan/masked-settings.ts';
-import { createTemporaryWorkDirectory } from '../../worlds/local/work-directory.ts';
+import { openTemporaryWorkDirectory } from '../shared/work-directory.ts';
 import { getProcedure } from '../../runner/procedure.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 
@@ -130,7 +130,7 @@ async function tryInWorld(
   for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
   await buildWithProgress(system, world.name, onNote);
-  await using directory = await createTemporaryWorkDirectory('try');
+  await using directory = await openTemporaryWorkDirectory('try', system, world.name);
   const workDir = directory.path;
   const request = {
     system,

@@ -79,6 +79,8 @@ export interface Node {
   readonly addresses: Readonly<Record<string, Address>>;
   /** @internal Present if the addresses exist only in the simulator. */
   readonly virtualNetwork?: VirtualNetwork | undefined;
+  /** @internal Present if the project of the nodes is not the user's own, but a copy on this machine. */
+  readonly workspace?: Workspace | undefined;
   /** It is a load balancer, so the node that serves a request is unknown. */
   readonly isBalancer?: boolean;
   /**
@@ -105,6 +107,14 @@ export interface Node {
   listExecutables?(): Promise<readonly string[]>;
   /** Returns the last 1 MiB of the node's output, across restarts. */
   logs(): Promise<string>;
+}
+
+/** Where a command of this machine sees the files that the nodes see. */
+export interface Workspace {
+  /** Its working directory. */
+  readonly directory: string;
+  /** Its prefix. */
+  readonly enter: readonly string[];
 }
 
 /** A node whose process can be paused and resumed. */

@@ -16,6 +16,8 @@ export interface NodeExit {
    * (`cleanup`), or it answered a client or a peer and went on running (`service`).
    */
   readonly workAfterFailedCall?: 'cleanup' | 'service' | undefined;
+  /** How the way in which dtest runs the process may have ended it, and the remedy, as a clause. */
+  readonly interference?: string | undefined;
   /** The stack of the thread that crashed, innermost call first. Only the simulator reads it. */
   readonly stack?: readonly StackFrame[] | undefined;
 }
@@ -79,14 +81,19 @@ export function findExitAtStart(error: unknown): ExitedAtStart | undefined {
   return error instanceof Error ? findExitAtStart(error.cause) : undefined;
 }
 
+/** Returns `NodeExit.interference` as a remark for the message of an `ExitedAtStart`. */
+export function formatInterference(interference: string | undefined): string {
+  return interference === undefined ? '' : ` (${interference})`;
+}
+
 /** Throws `ExitedAtStart` if the node's process has ended. */
 export async function assertRunning(node: Node, name: string = node.id): Promise<void> {
   if (await node.isRunning()) return;
   const exit = isMonitored(node) ? (await node.incarnations()).at(-1)?.exit : undefined;
-  const { code = null, signal = null, log = '' } = exit ?? {};
+  const { code = null, signal = null, log = '', interference } = exit ?? {};
   const how = code === null ? `was ended by ${signal}` : `exited with code ${code}`;
   throw new ExitedAtStart(
-    `expected ${name} to run, but it ${exit === undefined ? 'exited' : how}; its log:\n${summarizeLog(log || (await node.logs()))}`,
+    `expected ${name} to run, but it ${exit === undefined ? 'exited' : how}${formatInterference(interference)}; its log:\n${summarizeLog(log || (await node.logs()))}`,
     code,
   );
 }

@@ -53,6 +53,8 @@ export interface CleanOptions {
   isAlive(owner: string, runId: string): boolean;
   /** Also removes clusters that were kept on purpose. */
   readonly includeKept: boolean;
+  /** What the run to remove has last passed to `WorldOptions.onRecord`. */
+  readonly record?: string | undefined;
   /** Loads the system of a file, whose hooks heal the faults of an existing cluster. */
   readonly findSystem?: (path: string) => Promise<System>;
   /** Called with each line of the result that reports something as still left behind. */
@@ -85,6 +87,8 @@ export interface WorldOptions extends FaultNeeds {
    */
   readonly workDir: string;
   readonly onProgress?: (message: string) => void;
+  /** @internal Called with all that `clean` must know, by a world whose own records may be deleted with TMPDIR. */
+  readonly onRecord?: (record: string) => void;
   /** @internal Called before simulated programs start, so that their logs can be followed. */
   readonly onNodes?: ((nodes: readonly Node[]) => void) | undefined;
   /** Aborts when the user interrupts the start. */

@@ -110,9 +110,26 @@ export function removeInsideSync(directory: string, path: string): void {
 }
 
 /** Removes a directory that dtest made, with all that it contains. It need not exist. */
-export function removeOwnDirectory(directory: string): Promise<void> {
+export async function removeOwnDirectory(directory: string): Promise<void> {
   const path = resolve(directory);
-  return removeInside(dirname(path), basename(path));
+  try {
+    await removeInside(dirname(path), basename(path));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EACCES' || isLink(path)) throw error;
+    // An overlay leaves a directory without any permission, and Go's modules are read-only.
+    unlockDirectories(path);
+    await removeInside(dirname(path), basename(path));
+  }
+}
+
+function unlockDirectories(directory: string): void {
+  try {
+    chmodSync(directory, 0o700);
+    for (const entry of readdirSync(directory, { withFileTypes: true }))
+      if (entry.isDirectory()) unlockDirectories(join(directory, entry.name));
+  } catch {
+    // The failed removal may still be at work here. The next one reports what is left.
+  }
 }
 
 /** Removes a directory that dtest made, unless something is in it. */

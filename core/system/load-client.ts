@@ -1,4 +1,4 @@
-import type { Address } from '../cluster/cluster.ts';
+import type { Address, Workspace } from '../cluster/cluster.ts';
 import type { NodeId } from '../cluster/node-id.ts';
 import type { Reason } from '../history/reason.ts';
 
@@ -38,4 +38,6 @@ export interface LoadTarget {
   readonly id: NodeId;
   /** Read for every new connection, because a restarted node may have other addresses. */
   readonly addresses: Readonly<Record<string, Address>>;
+  /** @internal */
+  readonly workspace?: Workspace | undefined;
 }

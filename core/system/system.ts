@@ -73,8 +73,8 @@ export interface Driver {
   ignoresKeys?(operations: readonly OpName[]): boolean | undefined;
   /** @internal Finds the updates that ignore their key, so that `ignoresKeys` knows before one is sent. */
   readonly rehearseUpdates?: (() => void) | undefined;
-  /** @internal Whether `acquire` does not pass on the duration of the lease that it is given. */
-  readonly ignoresLease?: boolean;
+  /** @internal Returns whether `acquire` does not pass on the duration of the lease that it is given. */
+  readonly ignoresLease?: () => boolean;
   /** Whether `inspect` reports which nodes lead. Absent for bundled systems, whose invariants cover elections. */
   readonly reportsLeader?: boolean;
   /** The vocabulary of its operations, if it is not dtest's. Workloads must use the same. */
@@ -171,6 +171,8 @@ export interface SystemTraits {
   readonly mayHoldOldKeys?: boolean;
   /** @internal Its definition says whether it has keys, so that dtest does not infer that from the requests. */
   readonly declaresKeys?: boolean;
+  /** @internal Whether dtest cannot observe if the client uses the keys that it is given. Default: false. */
+  readonly hidesKeyUse?: boolean;
   /**
    * The first fault of each kind targets the leader, so that even a short run tests that.
    * The simulator ignores it, because a search over many seeds should try every order.
@@ -334,7 +336,7 @@ export interface Launch {
   /** Files that are written into the node's `dataDir` before each start, by their paths in it. */
   files?(place: NodeConfig, settings: Settings): Readonly<Record<string, string>>;
   /** The working directory in the `local` world. Default: the node's own directory. */
-  readonly cwd?: string;
+  readonly cwd?: string | undefined;
   /** Logs that the program writes to files: paths or patterns, relative ones in its `dataDir`. */
   readonly logs?: readonly string[];
   /**
@@ -372,8 +374,8 @@ export interface Launch {
   readonly fixedPorts?: boolean | 'auto';
   /** The first port of each node in the local world. Default: free ports. */
   readonly nodePorts?: readonly number[];
-  /** Each local node runs in its own copy of `cwd`. Default: false. */
-  readonly copiesDirectory?: boolean;
+  /** The nodes start as if typed by hand, so each local one has its own copy of the project. Default: false. */
+  readonly hasCommandPerNode?: boolean;
   /** The local world starts the nodes in order, with this pause after each. Default: all at once. */
   readonly startIntervalMs?: number;
 }

@@ -80,6 +80,12 @@ it.for(['await cluster[Symbol.asyncDispose]()', kill])(
   },
 );
 
+it('nothing of a run remains if its record is deleted when dtest is killed', async () => {
+  const forget = `(await import('node:fs')).rmSync(process.env.TMPDIR + '/dtest-${getUserId()}', { recursive: true });`;
+  const { countLeftovers } = await runOwner(forget + kill);
+  await expect.poll(countLeftovers).toEqual(nothing);
+});
+
 it('a kept cluster outlives a killed dtest until it is cleaned', async () => {
   const { clean, countLeftovers } = await runOwner(kill, true);
   // The kill of the node has ended the daemon of its first start too.

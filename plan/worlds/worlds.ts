@@ -16,8 +16,14 @@ function withWatchdog(world: World): World {
     async start(options) {
       if (options.keep) return world.start(options);
       await using undo = new AsyncDisposableStack();
-      undo.use(cleanAfterExit(world.name, options.owner, options.runId));
-      const cluster = undo.use(await world.start(options));
+      const { owner, runId } = options;
+      let cleanup = cleanAfterExit(world.name, owner, runId);
+      undo.defer(() => cleanup[Symbol.dispose]());
+      const onRecord = (record: string): void => {
+        using _replaced = cleanup;
+        cleanup = cleanAfterExit(world.name, owner, runId, record);
+      };
+      const cluster = undo.use(await world.start({ ...options, onRecord }));
       const rest = undo.move();
       return { ...cluster, [Symbol.asyncDispose]: () => rest.disposeAsync() };
     },
@@ -25,9 +31,16 @@ function withWatchdog(world: World): World {
 }
 
 /** Has the watchdog remove what a run has created in a world, unless the result is disposed of before this process ends. */
-export function cleanAfterExit(world: WorldName, owner: string, runId: string): Disposable {
+export function cleanAfterExit(
+  world: WorldName,
+  owner: string,
+  runId: string,
+  record = '',
+): Disposable {
   const cleaner = fileURLToPath(entryUrl('plan/worlds/clean-main.ts'));
-  return runAfterExit([process.execPath, cleaner, world, owner, runId]);
+  // Linux limits one argument to 128 kB.
+  const parts = record.match(/.{1,30000}/gsu) ?? [];
+  return runAfterExit([process.execPath, cleaner, world, owner, runId, ...parts]);
 }
 
 /** Returns the local name of the helper image, which Docker and Kubernetes share. */

@@ -133,6 +133,7 @@ function judgeProcessFailure(seen: ProcessFailure, circumstances: Circumstances)
   ].filter((judgment) => judgment !== undefined);
   const explained = judgments.find(({ status }) => status === 'excused') ?? judgments.at(-1);
   if (explained !== undefined) return explained;
+  if (seen.interference !== undefined) return doubt(seen.interference);
   if (seen.code === 0 && seen.manner === 'exit' && circumstances.system.traits?.mayBeAskedToExit)
     return doubt('if a request is meant to shut it down, list that in `api.without`');
   return seen.wasNotRetried === true && seen.manner !== 'defect'

@@ -85,6 +85,8 @@ export interface ProcessFailure extends Occurrence {
   readonly failedCall?: string | undefined;
   /** What the process did between that call and its end, if anything. */
   readonly workAfterFailedCall?: NodeExit['workAfterFailedCall'];
+  /** See `NodeExit.interference`. */
+  readonly interference?: string | undefined;
   /** The gaps of the simulator that this process had met. */
   readonly gaps?: readonly Gap[] | undefined;
   /** What was in the way, if the process failed at its start, as a clause. */

@@ -108,7 +108,7 @@ function observeOwnEnding(
   { exit, ...ending }: Ending,
 ): ObservedCrash {
   const { node, startNs, respondedNs, gaps } = incarnation;
-  const { code, signal, failedCall, workAfterFailedCall, stack = [] } = exit;
+  const { code, signal, failedCall, workAfterFailedCall, interference, stack = [] } = exit;
   const lines = splitLog(exit.log).filter((line) => line !== '');
   const own = lines.filter(isOwnLine);
   // After a stop, any exit code may be orderly, and an exception in the log may be an old one that a
@@ -142,6 +142,7 @@ function observeOwnEnding(
     startNs,
     failedCall,
     workAfterFailedCall,
+    interference,
     gaps,
     startObstacle: lacksPort ? portInUse : undefined,
     hasPanickedInService:

@@ -121,6 +121,7 @@ export function createDirectory(options: DirectoryOptions): Directory {
     getTransport: (node) => ({
       tls: getTls?.(),
       virtualNetwork: node.virtualNetwork,
+      workspace: node.workspace,
       findNode: (address) => findNode(getCluster(node), address),
     }),
   };

@@ -23,6 +23,7 @@ import { createTargetFactory } from './node-requests.ts';
 import type { ClusterPeer, SetupTarget } from './peer.ts';
 import { createProgramPool } from './clients/program-client.ts';
 import type { Query } from './clients/query.ts';
+import { type UserFunction, readsField } from './clients/rehearsal.ts';
 import { runSetup } from './setup.ts';
 import type { SimulatedFunctions } from './simulated/functions.ts';
 import { getClock } from './system-clock.ts';
@@ -64,6 +65,7 @@ export function createDriver(
       transport: directory.getTransport(node),
     });
   let settings: Settings = {};
+  let isLeaseIgnored: boolean | undefined;
   const reader = (node: Node) =>
     connect(node, { timeoutMs: readyMs, clock: getClock(node), settings });
   const createSetupTarget = (node: Node, signal: AbortSignal): SetupTarget => ({
@@ -88,7 +90,7 @@ export function createDriver(
         ? clients.keyUse.ignoresKeys(operations)
         : definition.hasKeys === false,
     rehearseUpdates: clients.rehearse,
-    ignoresLease: ignoresLease(definition),
+    ignoresLease: () => (isLeaseIgnored ??= ignoresLease(definition)),
     reportsLeader: hasLeader(definition),
     ...(api && { api: createApiDriver(api, directory, headers) }),
     connect,
@@ -139,9 +141,12 @@ const hiddenPeers = new Proxy<readonly ClusterPeer[]>([], {
   },
 });
 
-/** The request of a template, or the source of a function, shows whether it uses `leaseMs`. A program gets it anyway. */
+/** The request of a template, or the rehearsal of a function, shows whether it uses `leaseMs`. A program gets it anyway. */
 function ignoresLease({ client }: SystemDefinition<unknown>): boolean {
-  if (!('kind' in client)) return client.acquire?.toString().includes('leaseMs') === false;
+  if (!('kind' in client)) {
+    const acquire = Reflect.get(client, 'acquire') as UserFunction | undefined;
+    return acquire !== undefined && !readsField(acquire, client, 'leaseMs');
+  }
   if (client.kind === 'program') return false;
   const { acquire } = client.kind === 'grpc' ? client.calls : client.requests;
   return acquire !== undefined && !JSON.stringify(acquire).includes('{leaseMs}');

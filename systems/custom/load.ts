@@ -30,7 +30,7 @@ export function createSystemFromDefinition(definition: SystemDefinition<unknown>
 }
 
 async function buildSystem(definition: SystemDefinition<unknown>, place: Origin): Promise<System> {
-  discoverInDefinition(definition, [place.directory, process.cwd(), place.file?.path ?? '']);
+  discoverInDefinition(definition, place);
   const { api } = definition;
   const origin = api === undefined ? place : { ...place, api: await loadApi(api, place.directory) };
   if (definition.compose === undefined) return createCustomSystem(definition, origin, null);

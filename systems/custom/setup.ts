@@ -72,9 +72,7 @@ export async function runSetup(
     await waitBrieflyUntilReady(nodes, signal, context);
     onProgress?.('running `setup`');
     if (typeof setup === 'function') await callUntilSuccess(setup, nodes, signal, context);
-    else
-      for (const line of setup)
-        await runUntilSuccess(line, nodes[0]?.virtualNetwork, signal, context);
+    else for (const line of setup) await runUntilSuccess(line, nodes[0], signal, context);
   } catch (error) {
     if (error instanceof ExitedAtStart) throw error;
     throw new Error(`expected the setup of ${name} to succeed, but: ${formatError(error)}`, {
@@ -151,7 +149,7 @@ async function callUntilSuccess(
 /** A node that listens may not lead yet, and `curl` exits with 0 after a refusal. */
 async function runUntilSuccess(
   line: string,
-  network: Node['virtualNetwork'],
+  node: Node | undefined,
   signal: AbortSignal,
   { clock, directory }: SetupContext,
 ): Promise<void> {
@@ -159,7 +157,7 @@ async function runUntilSuccess(
   const either = AbortSignal.any([signal, deadline.signal]);
   let problem = `did not exit within ${commandDeadlineMs / 1000} s`;
   while (!either.aborted) {
-    const { code, stdout, stderr } = await runShellCommand(line, directory, either, network);
+    const { code, stdout, stderr } = await runShellCommand(line, directory, either, node);
     if (code === 0 && !isNotLeaderText(stdout + stderr)) return;
     if (code !== null) problem = `exited with code ${code}, and printed: ${stdout}${stderr}`;
     await clock.sleep(retryIntervalMs);

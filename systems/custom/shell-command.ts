@@ -1,23 +1,24 @@
 import { addAbortListener } from 'node:events';
 import { execa } from 'execa';
+import type { Node } from '../../core/cluster/cluster.ts';
 import { killAfterExit } from '../../core/host/watchdog.ts';
-import type { VirtualNetwork } from '../../core/simulation/virtual-network.ts';
 import { maxResponseBytes } from './response-limit.ts';
 import { type ShellResult, runSimulatedCommand } from './simulated/shell.ts';
 
 /**
- * Runs a command line with Bash, in the simulator if there is a `network`. It is killed with its
+ * Runs a command line with Bash, where it sees the files of the nodes. It is killed with its
  * descendants when the signal aborts or it prints too much. Rejects only if Bash cannot be started.
  */
 export async function runShellCommand(
   line: string,
   directory: string,
   signal: AbortSignal,
-  network?: VirtualNetwork,
+  { virtualNetwork, workspace }: Pick<Node, 'virtualNetwork' | 'workspace'> = {},
 ): Promise<ShellResult> {
-  if (network !== undefined) return runSimulatedCommand(line, network, signal);
-  const child = execa('bash', ['-c', line], {
-    cwd: directory,
+  if (virtualNetwork !== undefined) return runSimulatedCommand(line, virtualNetwork, signal);
+  const [file, ...args] = [...(workspace?.enter ?? []), 'bash', '-c', line];
+  const child = execa(file, args, {
+    cwd: workspace?.directory ?? directory,
     detached: true,
     stdin: 'ignore',
     buffer: false,

@@ -3,7 +3,7 @@ import type { Peer } from './peer.ts';
 import type { Tls } from './tls.ts';
 
 /** How dtest reaches the nodes of one cluster. */
-export interface Transport extends Pick<Node, 'virtualNetwork'> {
+export interface Transport extends Pick<Node, 'virtualNetwork' | 'workspace'> {
   /** Undefined if connections are not encrypted. */
   readonly tls?: Tls | undefined;
   /**

@@ -3,7 +3,14 @@ import type { CleanOptions } from '../../core/cluster/world.ts';
 import { isOrphaned } from '../shared/orphans.ts';
 import { killProcessTree } from './process-tree.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
-import { type FoundRun, type RunRecord, findRuns, isAlive, removeRunFile } from './run-record.ts';
+import {
+  type FoundRun,
+  type RunRecord,
+  findRuns,
+  isAlive,
+  removeRunFile,
+  restoreRun,
+} from './run-record.ts';
 import { findMarkedProcesses, removeMarkedDirectory } from './run-mark.ts';
 import { findSegments, removeSegments } from './shared-memory.ts';
 import { removeThrottles } from './storage/throttle.ts';
@@ -19,7 +26,9 @@ export async function cleanRuns(
   stateDir: string,
 ): Promise<readonly string[]> {
   const lines: string[] = [];
-  for (const run of await findRuns(stateDir)) lines.push(...(await cleanRun(run, options)));
+  const { record } = options;
+  const runs = record === undefined ? await findRuns(stateDir) : [restoreRun(stateDir, record)];
+  for (const run of runs) lines.push(...(await cleanRun(run, options)));
   return lines;
 }
 

@@ -16,6 +16,8 @@ export interface ClusterNetwork extends AsyncDisposable {
   readonly dial: readonly Route[];
   /** Absent if the nodes share the host's network. */
   readonly namespaces?: ReadonlyMap<NodeId, NodeNamespace>;
+  /** A process in the namespace that connects them. */
+  readonly hubPid?: number;
   /**
    * Returns why the started nodes need proxies in place of this network, as a clause, or null.
    * Absent if they cannot have proxies.
@@ -29,6 +31,8 @@ export interface ClusterNetwork extends AsyncDisposable {
 export interface NodeNamespace {
   /** Where clients on the host reach the node. */
   readonly addresses: Ports;
+  /** The process that keeps it alive. */
+  readonly pid: number;
   /** The command prefix that runs a program in it. */
   readonly enter: readonly string[];
   /** Publishes the ports on which the node listens now, and withdraws the others. */

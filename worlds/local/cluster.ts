@@ -11,10 +11,19 @@ import { killProcesses } from './clean.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import { openDirectNetwork, startProxiedNetwork } from './links.ts';
 import { type NetworkMode, chooseNetworkMode } from './network-mode.ts';
-import { createNode } from './create-node.ts';
+import { type StartContext, createNode, describeFirstStart } from './create-node.ts';
+import { planFileLayout } from './files/layout.ts';
+import {
+  type DirectoryContext,
+  createNodeDirectories,
+  listNodeDirectories,
+} from './files/node-directories.ts';
+import { type NodeFiles, openNodeFiles } from './files/node-files.ts';
+import { ViewRefused } from './files/project-views.ts';
+import { findViewTools } from './files/view-support.ts';
+import { findLauncher } from './launchers.ts';
 import type { LocalNode } from './node.ts';
 import { assignPorts } from './node-config.ts';
-import { createNodeDirectories, listNodeDirectories } from './node-directories.ts';
 import { applyNodePorts, reservePorts } from './ports.ts';
 import { detectBypasses } from './proxy-bypass.ts';
 import { assertSupported } from './requirements.ts';
@@ -36,22 +45,43 @@ import { openData, shareMounts, unmountVolume } from './storage/volume.ts';
 export async function startCluster(options: WorldOptions, stateDir: string): Promise<Cluster> {
   expectSafeNames([options.runId, ...options.nodes]);
   assertSupported(options);
-  try {
-    return await attemptStart(options, stateDir);
-  } catch (error) {
-    if (!(error instanceof ProxiesNeeded)) throw error;
-    return attemptStart(options, stateDir, error.message);
+  const { launch, name } = options.system;
+  const isIsolated = options.isIsolated === true;
+  const mayHaveView = launch.cwd !== undefined && findViewTools() !== undefined;
+  let attempt: Attempt = { hasView: isIsolated || mayHaveView };
+  // Each of the two errors comes at most once.
+  for (;;) {
+    try {
+      return await attemptStart(options, stateDir, attempt);
+    } catch (error) {
+      if (error instanceof ViewRefused && isIsolated) {
+        throw new Error(
+          `expected to give the nodes of ${name} a private view of this machine's files, so that generated requests can change none of them; use --world sim`,
+          { cause: error },
+        );
+      }
+      if (error instanceof ViewRefused) attempt = { ...attempt, hasView: false };
+      else if (error instanceof ProxiesNeeded)
+        attempt = { ...attempt, fallbackReason: error.message };
+      else throw error;
+    }
   }
+}
+
+/** The mechanisms with which a start is tried. */
+interface Attempt {
+  readonly hasView: boolean;
+  /** If set, the links go through proxies. */
+  readonly fallbackReason?: string;
 }
 
 /** The nodes do not work in network namespaces. The message says why, as a clause. */
 class ProxiesNeeded extends Error {}
 
-/** With `fallbackReason`, the links go through proxies. */
 async function attemptStart(
   options: WorldOptions,
   stateDir: string,
-  fallbackReason?: string,
+  { hasView, fallbackReason }: Attempt,
 ): Promise<Cluster> {
   const { nodes: ids, system, keep, workDir } = options;
   const mark = randomUUID();
@@ -60,12 +90,12 @@ async function attemptStart(
   const ports = undo.use(await reservePorts(ids.length * system.launch.ports.length));
   const numbers = await applyNodePorts(system.launch, ports.ports);
   const reserved = assignPorts(ids, system.launch.ports, numbers);
-  const record = createInitialRecord(options, mark);
-  const runFile = undo.use(await createRunFile(stateDir, record));
-  undo.defer(() =>
-    settleAll(record.folders.map((directory) => removeMarkedDirectory(directory, mark))),
-  );
-  await createNodeDirectories(options, mark);
+  const directories = { options, mark, layout: planFileLayout(options, hasView) };
+  const record = createInitialRecord(directories);
+  const runFile = undo.use(await createRunFile(stateDir, record, options.onRecord));
+  for (const folder of record.folders.toReversed())
+    undo.defer(() => settleAll([removeMarkedDirectory(folder, mark)]));
+  await createNodeDirectories(directories);
   const data = await openAllData(options, mark, undo);
   // Killing the nodes leaves their daemons and their shared memory.
   undo.defer(() => settleAll([killProcesses(runFile.getRecord())]));
@@ -86,9 +116,18 @@ async function attemptStart(
   const context = { options, mark, directory, runFile, reserved };
   const links = undo.use(await startNetwork(context, mode));
   const statements = undo.use(await startStatements(context, links));
+  const start = { options, links, statements };
+  const files = undo.use(await openFiles(directories, start));
 
   const nodes = ids.map((id, at) =>
-    createNode(id, { options, mark, links, statements, runFile, exchange, data: data[at] }),
+    createNode(id, {
+      ...start,
+      mark,
+      runFile,
+      exchange,
+      data: data[at],
+      place: files.getPlace(id),
+    }),
   );
   undo.defer(() => settleAll(nodes.map((node) => node.kill())));
   options.onProgress?.(`starting ${ids.join(', ')}`);
@@ -112,14 +151,28 @@ async function attemptStart(
       ...links.facts,
       ...(exchange === undefined ? {} : { links: 'exchange' }),
       platform: getOs(),
+      ...(directories.layout && { project: hasView ? 'view' : 'copy' }),
       ...storageFacts(data),
     },
     [Symbol.asyncDispose]: async () => {
       if (!keep) return rest.disposeAsync();
+      await files[Symbol.asyncDispose]();
       await links.abandon();
       await ports[Symbol.asyncDispose]();
     },
   };
+}
+
+/** Asks the system file for each node's start first, because that may write a file into the project. */
+async function openFiles(context: DirectoryContext, start: StartContext): Promise<NodeFiles> {
+  const { layout, options } = context;
+  if (layout !== undefined) {
+    const commands = options.nodes.map((id) => describeFirstStart(id, start).command.join(' '));
+    const launcher = findLauncher(commands.join('\n'), layout.cwd);
+    if (layout.hasView && launcher !== undefined)
+      throw new ViewRefused(`${launcher} would start the nodes outside their view`);
+  }
+  return openNodeFiles(context, start.links);
 }
 
 async function startInOrder(
@@ -186,16 +239,16 @@ async function openAllData(
   };
   undo.defer(unmount);
   undo.defer(() => settleAll([removeThrottles(mark)]));
-  if (options.isIsolated === true) await settleAll(directories.map(shareMounts));
-  return Promise.all(
-    directories.map((directory) => openData(directory, mark, explainNoVolumes(options))),
-  );
+  const unwanted = explainNoVolumes(options);
+  if (unwanted === null) await settleAll(directories.map(shareMounts));
+  return Promise.all(directories.map((directory) => openData(directory, mark, unwanted)));
 }
 
 /** Not a valid node name, so it cannot collide with one. */
 const proxiesDirectory = '.proxies';
 
-function createInitialRecord(options: WorldOptions, mark: string): RunRecord {
+function createInitialRecord(context: DirectoryContext): RunRecord {
+  const { options, mark } = context;
   const { runId, owner, keep, workDir } = options;
   return {
     runId,
@@ -203,7 +256,7 @@ function createInitialRecord(options: WorldOptions, mark: string): RunRecord {
     keep,
     mark,
     workDir,
-    folders: [...listNodeDirectories(options, mark), join(workDir, proxiesDirectory)],
+    folders: [...listNodeDirectories(context), join(workDir, proxiesDirectory)],
     processes: {},
   };
 }

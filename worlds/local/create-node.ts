@@ -6,13 +6,16 @@ import type { StartKind } from '../../core/cluster/incarnation-start.ts';
 import { isLinux, procPath } from '../../core/host/platform.ts';
 import type { DataExport } from '../../core/cluster/real-node.ts';
 import type { Settings } from '../../core/options/settings.ts';
-import type { NodeConfig } from '../../core/system/system.ts';
+import type { Launch, NodeConfig } from '../../core/system/system.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
 import { listFiles, overwriteInside, replaceInside } from '../../core/host/files.ts';
 import type { ClusterNetwork } from './cluster-network.ts';
 import { createCpuControl } from './cpu-control.ts';
 import { includesData, moveFiles } from './data-files.ts';
 import { createDutyCycle } from './duty-cycle.ts';
+import type { NodePlace } from './files/node-files.ts';
+import { listWrittenFiles } from './files/project-copy.ts';
+import { explainRefusedRename } from './files/refused-rename.ts';
 import { readExecutables } from './process-tree.ts';
 import { addFaultControls, faultEnvironment, needsClockLibrary } from './fault-controls.ts';
 import { faketimeSurvey } from './faketime.ts';
@@ -28,20 +31,23 @@ import type { LocalStatementProxies } from './statement-proxies.ts';
 import type { DataAccess } from './storage/disk-tool.ts';
 import { createLocalThrottle } from './storage/throttle.ts';
 import { canSetWallClocks } from './wall-clock.ts';
-import { getWorkingCopy, listWrittenFiles } from './working-copy.ts';
 import {
   assertClockLibraryLoads,
   buildClockLibrary,
   clockLibraryFile,
   writeLibraryOffset,
 } from './wall-clock-library.ts';
-import { getStartDirectory } from './node-directories.ts';
 
-export interface NodeContext {
+/** What determines the command of a node. */
+export interface StartContext {
   readonly options: WorldOptions;
-  readonly mark: string;
   readonly links: ClusterNetwork;
   readonly statements: LocalStatementProxies | undefined;
+}
+
+export interface NodeContext extends StartContext {
+  readonly mark: string;
+  readonly place: NodePlace;
   readonly runFile: RunFile;
   readonly exchange: Exchange | undefined;
   readonly data: DataAccess | undefined;
@@ -49,7 +55,7 @@ export interface NodeContext {
 
 /** Creates a node with the controls that the planned faults need, without starting it. */
 export function createNode(id: NodeId, context: NodeContext): LocalNode {
-  const { options, mark, data } = context;
+  const { options, mark, data, place } = context;
   const root = join(options.workDir, id);
   const base = createBaseNode(id, root, context);
   const node = context.statements?.attach(base) ?? base;
@@ -81,33 +87,32 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
       listExecutables: async () => readExecutables(await pids()),
     }),
   };
-  const place = configFor(id, root, context);
+  const config = configFor(id, context);
+  const { ownDirectory } = place;
   const createdMs = Date.now();
   const listWritten = (): readonly string[] =>
-    options.system.launch.copiesDirectory === true
-      ? listWrittenFiles(getWorkingCopy(root), createdMs)
-      : [];
+    ownDirectory === undefined ? [] : listWrittenFiles(ownDirectory, createdMs);
   const storesData = (): Promise<boolean> =>
     Promise.try(() =>
-      includesData([...listFiles(dataDirOf(root)), ...listWritten()], options, place),
+      includesData([...listFiles(dataDirOf(root)), ...listWritten()], options, config),
     );
   const exportData: DataExport['exportData'] = async (directory, maxBytes) => {
-    const stored = listFiles(dataDirOf(root)).map(
-      (path) => [join(dataDirOf(root), path), join(directory, path)] as const,
-    );
-    const written = listWritten().map(
-      (path) => [join(getWorkingCopy(root), path), join(directory, 'cwd', path)] as const,
-    );
-    await moveFiles(root, [...stored, ...written], maxBytes);
+    const stored = { from: dataDirOf(root), paths: listFiles(dataDirOf(root)), to: directory };
+    const written = {
+      from: ownDirectory ?? root,
+      paths: listWritten(),
+      to: join(directory, 'cwd'),
+    };
+    await moveFiles([stored, written], maxBytes);
   };
   const exec = (command: readonly string[], signal: AbortSignal): Promise<string> => {
-    const { launch } = options.system;
-    const enter = context.links.namespaces?.get(id)?.enter ?? [];
-    const cwd = getStartDirectory(id, options);
-    const env = { ...launch.environment?.(place, options.settings), ...markedEnvironment(mark) };
-    return runCommand([...enter, ...command], { cwd, env, signal });
+    const environment = options.system.launch.environment?.(config, options.settings) ?? {};
+    const program = place.confine({ command, environment, files: {} });
+    const env = { ...program.environment, ...markedEnvironment(mark) };
+    return runCommand(program.command, { cwd: place.directory, env, signal });
   };
-  return addFaultControls({ ...node, ...limits, storesData, exportData, exec }, options, {
+  const files = { storesData, exportData, exec, workspace: place.workspace };
+  return addFaultControls({ ...node, ...limits, ...files }, options, {
     canPatch: canSetWallClocks,
     isLinux: isLinux(),
     pids,
@@ -117,17 +122,30 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
       return (await execa('sh', ['-c', faketimeSurvey, 'sh', ...directories])).stdout;
     },
     data,
-    place,
+    place: config,
     isAwake,
     throttle: createLocalThrottle(mark, id, pids),
     put: (name, content) => replaceInside(root, name, content),
   });
 }
 
+/** Returns what the system file wants a node to run at its first start. */
+export function describeFirstStart(id: NodeId, context: StartContext): Program {
+  const { system, settings } = context.options;
+  return describeStart(system.launch, { ...configFor(id, context), start: 'first' }, settings);
+}
+
+function describeStart(launch: Launch, config: NodeConfig, settings: Settings): Program {
+  return {
+    environment: launch.environment?.(config, settings) ?? {},
+    command: launch.command(config, settings),
+    files: launch.files?.(config, settings) ?? {},
+  };
+}
+
 function configFor(
   id: NodeId,
-  directory: string,
-  { options, links: { listens, dial }, statements }: NodeContext,
+  { options, links: { listens, dial }, statements }: StartContext,
 ): NodeConfig {
   const config = createNodeConfig({
     cluster: options.runId,
@@ -135,24 +153,24 @@ function configFor(
     nodes: options.nodes,
     listens,
     dial,
-    directory,
+    directory: join(options.workDir, id),
   });
   return statements?.redirectNode(config) ?? config;
 }
 
 function createBaseNode(id: NodeId, directory: string, context: NodeContext): LocalNode {
-  const { options, mark, links, runFile, exchange } = context;
+  const { options, mark, links, runFile, exchange, place } = context;
   const namespace = links.namespaces?.get(id);
   const { upgrade } = options;
   const { launch } = options.system;
-  const place = configFor(id, directory, context);
+  const config = configFor(id, context);
   const programWith =
     (settings: Settings) =>
     (start: StartKind): Program => {
-      const config = { ...place, start };
-      const environment = launch.environment?.(config, settings);
+      const program = place.confine(describeStart(launch, { ...config, start }, settings));
+      const { environment } = program;
       return {
-        command: [...(namespace?.enter ?? []), ...launch.command(config, settings)],
+        ...program,
         environment: {
           ...environment,
           ...faultEnvironment(options, directory, canSetWallClocks, {
@@ -161,7 +179,6 @@ function createBaseNode(id: NodeId, directory: string, context: NodeContext): Lo
           }),
           ...markedEnvironment(mark),
         },
-        files: launch.files?.(config, settings) ?? {},
       };
     };
   const role = options.system.traits?.roles?.find(({ nodes }) => nodes.includes(id));
@@ -170,17 +187,24 @@ function createBaseNode(id: NodeId, directory: string, context: NodeContext): Lo
   return createLocalNode({
     id,
     directory,
-    startIn: getStartDirectory(id, options),
-    ...(launch.logs === undefined ? {} : { fileLogs: launch.logs }),
+    startIn: place.directory,
+    fileLogs: {
+      directory: dataDirOf(directory),
+      patterns: launch.logs ?? [],
+      locate: place.locate,
+    },
+    ...((place.hasView || context.data?.noVolume === null) && {
+      explainExit: explainRefusedRename,
+    }),
     getProgram: programWith(options.settings),
     ...(upgrade && {
       getUpgradedProgram: programWith({ ...options.settings, ...upgrade.settings }),
     }),
     addresses: namespace?.addresses ?? getClientAddresses(id, links.listens, links.dial),
-    listens: namespace === undefined ? Object.values(place.listen) : [],
-    awaited: Object.values(selectPorts(namespace?.addresses ?? place.listen, forClients)),
+    listens: namespace === undefined ? Object.values(config.listen) : [],
+    awaited: Object.values(selectPorts(namespace?.addresses ?? config.listen, forClients)),
     // A server that was only ever called by hand may not survive a connection without a request.
-    avoidsConnections: launch.copiesDirectory === true,
+    avoidsConnections: launch.hasCommandPerNode === true,
     refreshPorts: namespace?.refresh,
     exchange,
     onSpawn: (process) => runFile.add(id, process),

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { matchesGlob, relative } from 'node:path';
+import { join, matchesGlob } from 'node:path';
 import type { NodeConfig, System } from '../../core/system/system.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
 import { moveFromInside } from '../../core/host/files.ts';
@@ -28,15 +28,19 @@ export function includesData(
   );
 }
 
-/** Moves files out of a node's directory, given by their source and target paths. Rejects if they exceed `maxBytes` in all. */
-export async function moveFiles(
-  directory: string,
-  files: readonly (readonly [source: string, target: string])[],
-  maxBytes: number,
-): Promise<void> {
+/** Files that move from one directory to another, by their relative paths. */
+export interface FileMove {
+  readonly from: string;
+  readonly paths: readonly string[];
+  readonly to: string;
+}
+
+/** Moves files out of a node's directories. Rejects if they exceed `maxBytes` in all. */
+export async function moveFiles(moves: readonly FileMove[], maxBytes: number): Promise<void> {
   let bytes = 0;
-  for (const [source] of files) bytes += (await stat(source)).size;
+  for (const { from, paths } of moves)
+    for (const path of paths) bytes += (await stat(join(from, path))).size;
   if (bytes > maxBytes) throw new Error(`it is larger than ${maxBytes / 1e6} MB`);
-  for (const [source, target] of files)
-    await moveFromInside(directory, relative(directory, source), target);
+  for (const { from, paths, to } of moves)
+    for (const path of paths) await moveFromInside(from, path, join(to, path));
 }

@@ -11,7 +11,7 @@ it('a node’s log files are concatenated, and missing ones are skipped', async 
   writeFileSync(join(directory, 'logs/a.log'), 'one\n');
   writeFileSync(join(directory, 'b.txt'), 'two\n');
   const patterns = ['logs/*.log', join(directory, 'b.*'), 'none/*.log'];
-  const told = await readFileLogs(directory, patterns);
+  const told = await readFileLogs({ directory, patterns, locate: String });
   expect(told).toContain('==> logs/a.log <==\none\n');
   expect(told).toContain('b.txt <==\ntwo\n');
   expect(told.match(/==>/g)).toHaveLength(2);

@@ -3,14 +3,18 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster/cluster.ts';
 import type { Exchange, ExchangeMember } from '../../core/system/exchange.ts';
-import { ExitedAtStart, type NodeExit } from '../../core/cluster/incarnation.ts';
+import {
+  ExitedAtStart,
+  type NodeExit,
+  formatInterference,
+} from '../../core/cluster/incarnation.ts';
 import { summarizeLog } from '../../core/cluster/log-summary.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { StartKind } from '../../core/cluster/incarnation-start.ts';
 import { type NodeProcess, spawnNodeProcess } from './node-process.ts';
 import type { ErasedLogs } from '../shared/erased-logs.ts';
 import { overwriteInside } from '../../core/host/files.ts';
-import { readFileLogs } from './file-logs.ts';
+import { type FileLogs, readFileLogs } from './file-logs.ts';
 import type { IncarnationLog } from './incarnation-log.ts';
 import { waitForSockets } from './listening-ports.ts';
 import { lastLines, readLogEnd } from './log-file.ts';
@@ -33,11 +37,9 @@ export interface LocalNodeOptions {
   readonly directory: string;
   /** The working directory of the process. Default: `directory`. */
   readonly startIn?: string;
-  /**
-   * Log files to collect, as paths or patterns. Relative ones are resolved against the data
-   * directory.
-   */
-  readonly fileLogs?: readonly string[];
+  readonly fileLogs: FileLogs;
+  /** Returns `NodeExit.interference` for the log of a process that has ended. */
+  readonly explainExit?: (log: string) => string | undefined;
   /** Called before each start. */
   readonly getProgram: (start: StartKind) => Program;
   /** The same for the second version, if the plan has upgrades. */
@@ -159,7 +161,7 @@ async function startWithRetries(
     const log = await readOwnLog(options, logPath, logStart);
     const code = child.group === undefined ? 127 : (await child.ownExit)?.code;
     throw new ExitedAtStart(
-      `expected ${id} to start, but it ${end}; its log:\n${summarizeLog(log)}`,
+      `expected ${id} to start, but it ${end}${formatInterference(options.explainExit?.(log))}; its log:\n${summarizeLog(log)}`,
       code,
     );
   }
@@ -167,11 +169,11 @@ async function startWithRetries(
 
 /** Reads what one process printed, or else the node's log files. */
 async function readOwnLog(
-  { directory, fileLogs = [] }: LocalNodeOptions,
+  { fileLogs }: LocalNodeOptions,
   logPath: string,
   logStart: number,
 ): Promise<string> {
-  return (await readLogEnd(logPath, logStart)) || readFileLogs(dataDirOf(directory), fileLogs);
+  return (await readLogEnd(logPath, logStart)) || readFileLogs(fileLogs);
 }
 
 interface SpawnRecords extends NodeRecords {
@@ -188,10 +190,11 @@ async function recordLifetime(
   const record = incarnations.recordStart(kind);
   const [own, afterStop] = await Promise.all([child.ownExit, child.exitAfterStop]);
   record.endedMs = performance.now();
-  const addLog = async (status: Omit<NodeExit, 'log'>): Promise<NodeExit> => ({
-    ...status,
-    log: await readOwnLog(options, logPath, logStart).catch(() => ''),
-  });
+  const addLog = async (status: Omit<NodeExit, 'log'>): Promise<NodeExit> => {
+    const log = await readOwnLog(options, logPath, logStart).catch(() => '');
+    const interference = options.explainExit?.(log);
+    return { ...status, log, ...(interference !== undefined && { interference }) };
+  };
   if (own !== null) record.exit = addLog(own);
   if (afterStop !== null) record.exitAfterStop = addLog(afterStop);
 }

@@ -7,7 +7,6 @@ import { readFileLogs, streamFileLogs } from './file-logs.ts';
 import { createIncarnationLog } from './incarnation-log.ts';
 import { assertOwnsPorts, hasSockets } from './listening-ports.ts';
 import { readLogEnd, streamLogFile } from './log-file.ts';
-import { dataDirOf } from './node-config.ts';
 import type { NodeProcess } from './node-process.ts';
 import { type LocalNodeOptions, type Activation, activate } from './node-start.ts';
 import { freezeProcesses } from './process-tree.ts';
@@ -31,7 +30,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
   const logPath = join(options.directory, 'node.log');
   const records = { logPath, incarnations: createIncarnationLog() };
   const streamFiles = (cursor?: LogCursor): AsyncIterable<LogChunk> =>
-    streamFileLogs(dataDirOf(options.directory), options.fileLogs ?? [], cursor);
+    streamFileLogs(options.fileLogs, cursor);
   const erasedLogs = new ErasedLogs(streamFiles);
   let activation: Activation | undefined;
   /** The process of the last activation that has had one. */
@@ -84,7 +83,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
       return identity !== undefined && identity !== null && (await isAlive(identity));
     },
     logs: async () => {
-      const written = await readFileLogs(dataDirOf(options.directory), options.fileLogs ?? []);
+      const written = await readFileLogs(options.fileLogs);
       return [await readLogEnd(logPath), written].filter((text) => text !== '').join('\n');
     },
     async *streamLogs(cursor) {

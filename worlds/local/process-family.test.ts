@@ -31,6 +31,7 @@ async function startDetached(environment: 'process.env' | '{}') {
   const node = createLocalNode({
     id: 'n1',
     directory,
+    fileLogs: { directory, patterns: [], locate: String },
     getProgram: () => ({ command, environment: {}, files: {} }),
     addresses: {},
     listens: [],

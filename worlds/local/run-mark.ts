@@ -1,4 +1,4 @@
-import { lstat, mkdir, readFile, readlink } from 'node:fs/promises';
+import { mkdir, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { isLinux, procPath } from '../../core/host/platform.ts';
@@ -52,15 +52,12 @@ export async function createMarkedDirectory(path: string, mark: string): Promise
 
 /**
  * Removes the directory recursively if its marker file identifies this run, and returns whether it
- * did. It does not follow a symbolic link, and removes one only if its target is named after the run.
+ * did. Of a symbolic link to such a directory, it removes only the link.
  */
 export async function removeMarkedDirectory(path: string, mark: string): Promise<boolean> {
-  // A symlink in its place could point anywhere.
-  const found = await lstat(path).catch(() => null);
-  const isMarked = found?.isSymbolicLink()
-    ? (await readlink(path)).includes(mark)
-    : (await readFile(join(path, markFile), 'utf8').catch(() => null)) === mark;
-  if (!isMarked) return false;
+  const found = await readFile(join(path, markFile), 'utf8').catch(() => null);
+  // A restart of the machine may have removed the temporary directory to which a link leads.
+  if (found !== mark && !(await readlink(path).catch(() => '')).includes(mark)) return false;
   await removeOwnDirectory(path);
   return true;
 }

@@ -29,6 +29,8 @@ export interface RunRecord {
   readonly segments?: readonly string[];
 }
 
+const runsDirectory = 'runs';
+
 /** A process that leads its own process group. */
 export type RecordedProcess = Pick<ProcessEntry, 'pid' | 'startedAt'>;
 
@@ -40,15 +42,21 @@ export interface RunFile extends AsyncDisposable {
   getRecord(): RunRecord;
 }
 
-/** Writes the record. Disposing removes it, unless one of its processes is still alive. */
-export async function createRunFile(stateDir: string, first: RunRecord): Promise<RunFile> {
-  const path = join(await ensureStateDirectory(stateDir, 'runs'), `${first.runId}.json`);
+/** Writes the record, and passes each version to `onRecord`. Disposing removes it, unless one of its processes is still alive. */
+export async function createRunFile(
+  stateDir: string,
+  first: RunRecord,
+  onRecord?: (record: string) => void,
+): Promise<RunFile> {
+  const path = join(await ensureStateDirectory(stateDir, runsDirectory), nameRunFile(first));
   let record = first;
   // Writes are serialized, and each stores the latest record.
   let written = writeFirst(path, record);
   await written;
+  onRecord?.(JSON.stringify(record));
   const update = (changes: Partial<RunRecord>): Promise<void> => {
     record = { ...record, ...changes };
+    onRecord?.(JSON.stringify(record));
     written = written.then(() => writeAtomically(path, record));
     return written;
   };
@@ -85,10 +93,20 @@ export type FoundRun =
 
 /** Reads the records of local runs from the state directory. */
 export async function findRuns(stateDir: string): Promise<readonly FoundRun[]> {
-  const directory = await ensureStateDirectory(stateDir, 'runs');
+  const directory = await ensureStateDirectory(stateDir, runsDirectory);
   const names = (await readdir(directory)).filter((name) => name.endsWith('.json'));
   const runs = await Promise.all(names.sort().map((name) => readRun(join(directory, name))));
   return runs.filter((run) => run !== null);
+}
+
+/** Reads a record that was passed to `onRecord`. Its file may be gone. */
+export function restoreRun(stateDir: string, text: string): FoundRun {
+  const record = JSON.parse(text) as RunRecord;
+  return { path: join(stateDir, runsDirectory, nameRunFile(record)), record };
+}
+
+function nameRunFile({ runId }: RunRecord): string {
+  return `${runId}.json`;
 }
 
 /** Resolves with null if another process has just removed the record. */

@@ -1,44 +1,32 @@
 // The nodes' files, their raw logs and their copies of the project are not masked. They therefore lie beside
 // the results directory and not in it: CI uploads that directory also after dtest was killed.
 import { randomBytes } from 'node:crypto';
-import { chmod, mkdir, mkdtempDisposable, readdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { mkdir, readdir } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
 import { addPublicTexts } from '../../core/secrets/mask.ts';
 import { createFile, removeIfEmpty, removeInside } from '../../core/host/files.ts';
-import { isRootUser } from '../../core/host/platform.ts';
 import { findTemporaryRoot } from './temporary-root.ts';
 
 export const workDirectoryPrefix = '.dtest-work-';
 const ignoreFile = '.gitignore';
 
 /**
- * Creates a directory for the nodes of one result, whose name ends with `label`. It is on the disk of the
- * results if possible, because the temporary directory may be in memory, where fsync is free.
+ * Creates a directory for the nodes of a cluster, whose name ends with `label`. It is in `parent` if
+ * possible, because the temporary directory may be in memory, where fsync is free.
  */
-export async function createWorkDirectory(store: string, label: string): Promise<string> {
+export async function createWorkDirectory(parent: string, label: string): Promise<string> {
   const name = `${workDirectoryPrefix}${label}`;
   const create = async (path: string): Promise<string> => {
     await mkdir(path);
     return path;
   };
   // In a container, the results directory is often the only one that may be written.
-  const path = await create(join(dirname(resolve(store)), name)).catch(() =>
+  const path = await create(resolve(parent, name)).catch(() =>
     create(join(findTemporaryRoot(), `${name}-${randomBytes(2).toString('hex')}`)),
   );
   addPublicTexts([path]);
   createFile(join(path, ignoreFile), '*\n');
   return path;
-}
-
-/** Creates the work directory of a cluster that has no result. Disposing of it removes it. */
-export async function createTemporaryWorkDirectory(
-  label: string,
-): Promise<AsyncDisposable & { readonly path: string }> {
-  const directory = await mkdtempDisposable(join(tmpdir(), `dtest-${label}-`));
-  // Root may start a node as another user, who must be able to reach its directory.
-  if (isRootUser()) await chmod(directory.path, 0o711);
-  return directory;
 }
 
 /** Removes a work directory in which no node has left anything. */

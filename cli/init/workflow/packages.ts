@@ -1,7 +1,7 @@
 /* Finds how a runner installs the Node.js packages of a project, and whether dtest is among them. */
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { listAncestors } from '../../../commands/shared/saved-data/project.ts';
+import { listAncestors } from '../../../core/host/project-root.ts';
 import { containsPath } from '../../../core/host/contains-path.ts';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
 import { readManifest } from '../sources/project.ts';

@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { installation } from '../../../core/host/package-root.ts';
-import { findProjectRoot, listAncestors } from '../../../commands/shared/saved-data/project.ts';
+import { findProjectRoot, listAncestors } from '../../../core/host/project-root.ts';
 import { containsPath } from '../../../core/host/contains-path.ts';
 import { getCacheDirectory } from '../../../core/host/platform.ts';
 import type { System } from '../../../core/system/system.ts';

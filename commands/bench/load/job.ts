@@ -1,4 +1,4 @@
-import type { Address } from '../../../core/cluster/cluster.ts';
+import type { Address, Workspace } from '../../../core/cluster/cluster.ts';
 import type { KeyChoice, Load, Mix } from '../../../core/run/bench.ts';
 import type { KnownNode } from '../../../core/cluster/known-node.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
@@ -42,6 +42,7 @@ export interface LoadJob {
 export interface NodeAddresses {
   readonly id: NodeId;
   readonly addresses: Readonly<Record<string, Address>>;
+  readonly workspace?: Workspace | undefined;
 }
 
 /** One thread's part of a job. Threads are numbered from 0. */

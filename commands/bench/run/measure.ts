@@ -332,7 +332,11 @@ function assertFaultSupported(fault: RoundFault | null, cluster: Cluster): void 
 }
 
 function addressesOf(nodes: Cluster['nodes']): LoadJob['nodes'] {
-  return nodes.map(({ id, addresses }) => ({ id, addresses: { ...addresses } }));
+  return nodes.map(({ id, addresses, workspace }) => ({
+    id,
+    addresses: { ...addresses },
+    workspace,
+  }));
 }
 
 /**

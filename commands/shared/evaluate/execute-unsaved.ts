@@ -7,7 +7,7 @@ import { loadWorld } from '../../../plan/worlds/worlds.ts';
 import { executeTest } from '../../../runner/execute.ts';
 import type { Execution } from '../../../runner/execution.ts';
 import { noSink } from '../../../runner/recorder.ts';
-import { createTemporaryWorkDirectory } from '../../../worlds/local/work-directory.ts';
+import { openTemporaryWorkDirectory } from '../work-directory.ts';
 import { type Procedure, getProcedure } from '../../../runner/procedure.ts';
 
 /** Executes a plan in a new world of its kind, and keeps nothing of it. `perform` replaces that of its procedure. */
@@ -26,7 +26,7 @@ export async function executeUnsaved(
     const test = createTest(request, { runId: 'simulated', workDir: '' });
     return world.time.run(() => executeTest(test, noSink, { signal }));
   }
-  await using directory = await createTemporaryWorkDirectory(plan.workload);
+  await using directory = await openTemporaryWorkDirectory(plan.workload, parts.system, world.name);
   const workDir = directory.path;
   const test = createTest(request, {
     runId: `${plan.workload}-${randomBytes(4).toString('hex')}`,

@@ -20,6 +20,7 @@ import {
   planFile,
   resultsFile,
   systemCopyFile,
+  textArtifact,
   toRunDirectory,
   tryWriteArtifacts,
   writeArtifacts,
@@ -302,8 +303,7 @@ function describeStart(plan: Plan, parts: Parts): Record<string, Json> {
 /** The copy is only for reading. It is made after the run, when all secrets are known. */
 function copySystemFile({ system: { file } }: Parts): Artifact[] {
   if (file === undefined || !isFile(file.path)) return [];
-  const text = readTextFile(file.path);
-  return [{ path: systemCopyFile, content: maskSecrets(text) }];
+  return [textArtifact(systemCopyFile, readTextFile(file.path))];
 }
 
 /** Resolves with the masked results. Their exit code tells if they could not be written. */

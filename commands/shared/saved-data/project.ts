@@ -1,18 +1,11 @@
 import { existsSync, realpathSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { isAbsolute, join, relative, sep } from 'node:path';
 import { execaSync } from 'execa';
 import { containsPath } from '../../../core/host/contains-path.ts';
+import { findProjectRoot, listAncestors } from '../../../core/host/project-root.ts';
 import { addPublicTexts } from '../../../core/secrets/mask.ts';
 import { askHost } from '../../../core/host/host-exchange.ts';
 import { isFile } from '../../../results/kinds.ts';
-
-/** The root of the repository that contains a directory, or else of the nearest package. */
-export function findProjectRoot(start: string): string | undefined {
-  const ancestors = listAncestors(start);
-  const findWith = (marker: string): string | undefined =>
-    ancestors.find((directory) => existsSync(join(directory, marker)));
-  return findWith('.git') ?? findWith('package.json');
-}
 
 /** The project of the working directory. */
 export function getCurrentProject(): string {
@@ -81,9 +74,4 @@ function runGit(project: string, command: readonly string[]): string | null {
     reject: false,
   });
   return failed ? null : stdout;
-}
-
-/** A directory and its ancestors, nearest first. */
-export function listAncestors(start: string): readonly string[] {
-  return dirname(start) === start ? [start] : [start, ...listAncestors(dirname(start))];
 }

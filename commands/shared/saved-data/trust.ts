@@ -11,7 +11,8 @@ import { isMarkedAsLocal } from '../../../results/local-mark.ts';
 import { UsageError } from '../../../core/failure.ts';
 import { isPath } from '../../../plan/registry/find-system.ts';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
-import { findProjectRoot, getCurrentProject, isTracked, listMatchingFiles } from './project.ts';
+import { findProjectRoot } from '../../../core/host/project-root.ts';
+import { getCurrentProject, isTracked, listMatchingFiles } from './project.ts';
 import { validateGeography } from '../../../plan/geography.ts';
 
 // Saved results of every kind, and the batches of a queue, are data. This file is the only

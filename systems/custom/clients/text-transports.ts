@@ -170,10 +170,10 @@ export async function runClient(
   line: string,
   directory: string,
   signal: AbortSignal,
-  { virtualNetwork }: Transport = {},
+  transport?: Transport,
 ): Promise<TextReply> {
   try {
-    const { code, stdout, stderr } = await runShellCommand(line, directory, signal, virtualNetwork);
+    const { code, stdout, stderr } = await runShellCommand(line, directory, signal, transport);
     if (signal.aborted) return { kind: 'late', error: signal.reason };
     if (Math.max(stdout.length, stderr.length) > maxResponseBytes)
       return { kind: 'lost', error: new ResponseTooLarge() };

@@ -1,7 +1,5 @@
 import { getServers } from 'node:dns';
-import { mkdir } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
-import { resolve } from 'node:path';
 import { type Network, type Node, healthyLinks } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { settleAll } from '../../../core/concurrent/settle-all.ts';
@@ -10,11 +8,9 @@ import type { LinkEnd } from '../../links/link-end.ts';
 import { probePort } from '../../links/link-rules.ts';
 import { type PacketNetwork, createPacketNetwork } from '../../links/packet-network.ts';
 import { getScriptTimeoutMs } from '../../links/shell.ts';
-import type { ClusterNetwork, NetworkContext } from '../cluster-network.ts';
+import type { ClusterNetwork, NetworkContext, NodeNamespace } from '../cluster-network.ts';
 import { canFallBackToProxies } from '../network-mode.ts';
 import { type PortsByNode, selectPorts } from '../node-config.ts';
-import { getStartDirectory } from '../node-directories.ts';
-import { procPath } from '../../../core/host/platform.ts';
 import { type Holder, startHolder } from './holder.ts';
 import {
   type Addressing,
@@ -28,9 +24,13 @@ import { startPacketHold } from './packet-hold.ts';
 import { findNamespaceProblem } from './problems.ts';
 import { type PortSync, type SyncedNode, startPortSync } from './port-sync.ts';
 import { startRelays } from './relays.ts';
-import { type NamespaceTools, createUnshareCommand, createUserCommand } from './support.ts';
+import {
+  type NamespaceTools,
+  createEnterCommand,
+  createUnshareCommand,
+  createUserCommand,
+} from './support.ts';
 import { assignUsualPorts } from './usual-ports.ts';
-import { buildPrivateView } from './private-files.ts';
 
 /** Gives each node a network namespace, connects them, and makes the nodes reachable from the host. */
 export async function startNamespaces(
@@ -50,8 +50,8 @@ export async function startNamespaces(
   const hold = async (prefix: readonly string[], name: string): Promise<Holder> =>
     undo.use(await startHolder(prefix, name, mark, timeoutMs));
 
-  const hub = await hold(createUnshareCommand(tools), 'the network namespace of the hub');
-  const enterHub = createEnterCommand(tools, hub);
+  const hub = await hold(createUnshareCommand(tools, '--net'), 'the network namespace of the hub');
+  const enterHub = createEnterCommand(tools, hub.pid);
   const relays = undo.use(
     await startRelays({ mark, keep: options.keep, directory, enterHub, runFile, timeoutMs }),
   );
@@ -68,7 +68,6 @@ export async function startNamespaces(
   await connectNodes({ hub, nodes, subnet, nameServer }, tools);
   // The hub forwards nothing, so the gateway is the only way out.
   const { isIsolated = false } = options;
-  const view = isIsolated ? undo.use(await holdPrivateFiles(context, tools, hub)) : undefined;
   const resolver = nameServer === undefined ? undefined : { host: nameServer, port: 53 };
   if (!isIsolated) await relays.openGateway(subnet.hub, resolver);
   const sync = undo.use(
@@ -93,16 +92,8 @@ export async function startNamespaces(
     facts: { network: 'namespaces', addressing, subnet: subnet.cidr, newPorts, ...mechanisms },
     listens,
     dial: [],
-    namespaces: new Map(
-      nodes.map((node) => [
-        node.id,
-        {
-          addresses: onHost[node.id] ?? {},
-          enter: createNodeCommand(tools, node, view && { view, options }),
-          refresh: () => sync.refresh(node.id),
-        },
-      ]),
-    ),
+    hubPid: hub.pid,
+    namespaces: new Map(nodes.map((node) => [node.id, toNamespace(node, { tools, onHost, sync })])),
     ...(!isIsolated &&
       canFallBackToProxies(options.system, addressing) && {
         findProblem: (started) => inspectStart(nodes, started, sync),
@@ -117,60 +108,16 @@ export async function startNamespaces(
   };
 }
 
-/** Returns the command prefix that runs a program in a holder's namespace. The PID does not change. */
-function createEnterCommand(
-  tools: NamespaceTools,
-  { pid }: Pick<Holder, 'pid'>,
-  flags: readonly string[] = [],
-): string[] {
-  const user = tools.needsUserNamespace ? ['--user', '--preserve-credentials'] : [];
-  return [tools.nsenter, `--target=${pid}`, ...user, '--net', ...flags, '--'];
-}
-
-/** Returns the command prefix of a node's programs. With `files`, they also enter its mount namespace. */
-function createNodeCommand(
-  tools: NamespaceTools,
-  node: { readonly id: NodeId; readonly pid: number },
-  files: { readonly view: Holder; readonly options: WorldOptions } | undefined,
-): string[] {
-  if (files === undefined) return [...createEnterCommand(tools, node), ...createUserCommand(tools)];
-  return [
-    ...createEnterCommand(tools, node, [`--mount=${procPath(`${files.view.pid}/ns/mnt`)}`]),
-    ...createUserCommand(tools, resolve(getStartDirectory(node.id, files.options))),
-  ];
-}
-
-/** Creates the mount namespace in which the nodes see a throwaway view of this machine's files. */
-async function holdPrivateFiles(
-  { options: { system, nodes, workDir }, directory, mark }: NetworkContext,
-  tools: NamespaceTools,
-  hub: Holder,
-): Promise<Holder> {
-  const stage = resolve(directory, 'view');
-  await mkdir(stage);
-  const prefix = [
-    ...createEnterCommand(tools, hub),
-    tools.unshare,
-    '--mount',
-    '--propagation=slave',
-  ];
-  const timeoutMs = getScriptTimeoutMs(system.traits);
-  const holder = await startHolder(prefix, 'the mount namespace of the nodes', mark, timeoutMs);
-  try {
-    const realDirectories = nodes.map((id) => resolve(workDir, id));
-    await buildPrivateView(holder.shell, {
-      stage,
-      realDirectories,
-      project: system.launch.cwd ?? workDir,
-    });
-    return holder;
-  } catch (cause) {
-    await holder[Symbol.asyncDispose]();
-    throw new Error(
-      `expected to give the nodes of ${system.name} a private view of this machine's files, so that generated requests can change none of them; use --world sim`,
-      { cause },
-    );
-  }
+function toNamespace(
+  { id, pid }: Topology['nodes'][number],
+  { tools, onHost, sync }: { tools: NamespaceTools; onHost: PortsByNode; sync: PortSync },
+): NodeNamespace {
+  return {
+    addresses: onHost[id] ?? {},
+    pid,
+    enter: [...createEnterCommand(tools, pid), ...createUserCommand(tools)],
+    refresh: () => sync.refresh(id),
+  };
 }
 
 interface Topology {
@@ -204,7 +151,7 @@ async function holdNewPorts(
   const holds = nodes.map(async (node) =>
     undo.use(
       await startPacketHold({
-        enter: createEnterCommand(tools, node),
+        enter: createEnterCommand(tools, node.pid),
         shell: node.shell,
         iptables: tools.iptables,
         mark,

@@ -11,15 +11,19 @@ import {
 } from '../../../core/host/platform.ts';
 import { findProgram } from '../../shared/find-program.ts';
 
-/** How this machine creates and enters network namespaces. */
-export interface NamespaceTools {
+/** How this user creates and enters namespaces. */
+export interface UserTools {
   /** The absolute paths of `unshare` and `nsenter`, because a node may have another PATH. */
   readonly unshare: string;
   readonly nsenter: string;
-  /** The variant of iptables that can translate addresses. */
-  readonly iptables: string;
   /** False for root, whose nodes must be able to switch to other users. */
   readonly needsUserNamespace: boolean;
+}
+
+/** How this machine sets up network namespaces. */
+export interface NamespaceTools extends UserTools {
+  /** The variant of iptables that can translate addresses. */
+  readonly iptables: string;
 }
 
 /** Why nodes cannot have network namespaces. */
@@ -93,19 +97,35 @@ export function createToolEnvironment(): NodeJS.ProcessEnv {
   };
 }
 
-/** Returns the command prefix that runs a program in a new network namespace, with root's rights in it. */
-export function createUnshareCommand(tools: Omit<NamespaceTools, 'iptables'>): string[] {
-  return [tools.unshare, ...(tools.needsUserNamespace ? ['--map-root-user'] : []), '--net'];
+/** Returns the absolute path of one of dtest's own tools, if it is installed. */
+export function findTool(name: string): string | undefined {
+  const directories = (createToolEnvironment().PATH ?? '').split(delimiter);
+  return findProgram(
+    name,
+    directories.filter((each) => each.startsWith('/')),
+  );
+}
+
+/** Returns the command prefix that runs a program in a new namespace, with root's rights in it. */
+export function createUnshareCommand(tools: UserTools, namespace: '--net' | '--mount'): string[] {
+  return [tools.unshare, ...(tools.needsUserNamespace ? ['--map-root-user'] : []), namespace];
+}
+
+/** Returns the command prefix that runs a program in these namespaces of a process. The PID does not change. */
+export function createEnterCommand(
+  tools: UserTools,
+  pid: number,
+  namespaces: readonly string[] = ['--net'],
+): string[] {
+  const user = tools.needsUserNamespace ? ['--user', '--preserve-credentials'] : [];
+  return [tools.nsenter, `--target=${pid}`, ...user, ...namespaces, '--'];
 }
 
 /**
  * Returns the command prefix that turns the root of a user namespace back into this user. It also changes
  * to `directory`, since a process loses its working directory when it enters a mount namespace.
  */
-export function createUserCommand(
-  tools: Omit<NamespaceTools, 'iptables'>,
-  directory?: string,
-): string[] {
+export function createUserCommand(tools: UserTools, directory?: string): string[] {
   const ids = [`--map-user=${getUserId()}`, `--map-group=${getGroupId()}`];
   const flags = [
     ...(tools.needsUserNamespace ? ids : []),
@@ -116,8 +136,7 @@ export function createUserCommand(
 
 function probeNamespaces(): NamespaceSupport {
   const env = createToolEnvironment();
-  const directories = (env.PATH ?? '').split(delimiter).filter((each) => each.startsWith('/'));
-  const paths = new Map(programs.map((name) => [name, findProgram(name, directories)]));
+  const paths = new Map(programs.map((name) => [name, findTool(name)]));
   const missing = programs.filter((name) => paths.get(name) === undefined);
   if (missing.length > 0) {
     const reason = `network namespaces need ${missing.join(', ')}`;
@@ -129,7 +148,7 @@ function probeNamespaces(): NamespaceSupport {
     nsenter: paths.get('nsenter') ?? '',
     needsUserNamespace: !isRootUser(),
   };
-  const [file = '', ...args] = createUnshareCommand(tools);
+  const [file = '', ...args] = createUnshareCommand(tools, '--net');
   const script = `"$@" true || exit\n${probeScript}`;
   const result = execaSync(
     file,

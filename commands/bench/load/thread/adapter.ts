@@ -3,7 +3,7 @@ import type { Entry } from '../../../../core/history/entries.ts';
 import type { Op, Outcome } from '../../../../core/history/event.ts';
 import type { LoadClient, LoadTarget } from '../../../../core/system/load-client.ts';
 import type { Client, System, LoadClientOptions } from '../../../../core/system/system.ts';
-import { maskExternalText } from '../../../../core/secrets/mask.ts';
+import { maskSecrets } from '../../../../core/secrets/mask.ts';
 import { discoverInSettings } from '../../../../core/options/settings.ts';
 import type { LoadJob } from '../job.ts';
 import { keyOperationsOf } from '../key-operations.ts';
@@ -90,7 +90,7 @@ function adaptClient(
       },
       (error: unknown) => {
         connected = null;
-        const why = maskExternalText((error as Error).message);
+        const why = maskSecrets((error as Error).message);
         end(attempt, { phase: 'fail', reason: 'unreachable', error: why });
       },
     );
@@ -126,6 +126,7 @@ function addressOnlyNode(target: LoadTarget): Node {
     );
   return {
     id: target.id,
+    workspace: target.workspace,
     get addresses() {
       return target.addresses;
     },

@@ -44,7 +44,7 @@ export function prepareRound(job: ThreadJob, system: System, listener: Listener)
   const clients = getClientRange(load.clients, thread, threads);
   const slots = Math.max(clients.count, Math.ceil(minPreloadClients / threads));
   const nowNs = createThreadClock(job.epochNs);
-  const targets = job.nodes.map(({ id, addresses }) => ({ id, addresses }));
+  const targets = job.nodes.map((node) => ({ ...node }));
   adoptCluster(system, job, targets);
   const journal = openJournal(job, listener);
   const encoder = createJournalEncoder({ schema: 1, thread, threads, slots }, nowNs, journal.take);

@@ -2,9 +2,9 @@ import { existsSync, mkdtempDisposableSync, readdirSync, realpathSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { containsPath } from '../../core/host/contains-path.ts';
-import { mysql, postgres } from '../../systems/databases/roles.ts';
-import { startProxiedCluster } from '../statements/testing/cluster.ts';
+import { containsPath } from '../../../core/host/contains-path.ts';
+import { mysql, postgres } from '../../../systems/databases/roles.ts';
+import { startProxiedCluster } from '../../statements/testing/cluster.ts';
 
 it.for([
   ['postgres', postgres, 'PG_VERSION'],
