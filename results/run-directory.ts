@@ -2,7 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import { readJsonFile } from '../core/host/text-file.ts';
 import type { Artifact } from '../core/run/reporter.ts';
 import { messageOf } from '../core/message-of.ts';
-import { maskData } from '../core/secrets/mask.ts';
+import { maskData, maskSecrets } from '../core/secrets/mask.ts';
 import { findLinkAbove, removeInside, replaceInside, resolveInside } from '../core/host/files.ts';
 import { pointLatestAt } from './latest.ts';
 import { createTimestampedDirectory } from './timestamped-directory.ts';
@@ -51,6 +51,11 @@ export function jsonArtifact(
   value: unknown,
 ): { readonly path: string; readonly content: string } {
   return { path, content: `${JSON.stringify(maskData(value), null, 2)}\n` };
+}
+
+/** Pairs a text that comes from outside of dtest, such as a log, with an output path. */
+export function textArtifact(path: string, text: string): Artifact {
+  return { path, content: maskSecrets(text) };
 }
 
 export function readJson(path: string): Promise<unknown> {

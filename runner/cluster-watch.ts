@@ -1,3 +1,4 @@
+import { maskSecrets } from '../core/secrets/mask.ts';
 import type { Cluster } from '../core/cluster/cluster.ts';
 import { type LogCursor, isMonitored } from '../core/cluster/incarnation.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
@@ -91,7 +92,7 @@ export class ClusterWatch {
     const excerpts = new Map(logs.excerpts);
     for (const node of nodes.filter((each) => !isMonitored(each))) {
       const log = await node.logs();
-      if (log !== '') excerpts.set(node.id, log);
+      if (log !== '') excerpts.set(node.id, maskSecrets(log));
     }
     const { verdicts, warnings } = await checkExcerpts(excerpts, { ...context, crashes });
     return {

@@ -10,7 +10,7 @@ import type {
 import type { FaultCounts } from '../core/workload/generator.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import { reasonOf } from '../core/history/reason.ts';
-import { maskData } from '../core/secrets/mask.ts';
+import { maskData, maskSecrets } from '../core/secrets/mask.ts';
 import { type Paging, EventLog } from '../core/history/event-log.ts';
 import type { EventSink } from './test.ts';
 
@@ -89,15 +89,15 @@ export function createRecorder(
       event.value = outcome.phase === 'ok' ? outcome.value : call.op.value;
       if (outcome.phase !== 'ok') {
         event.reason = outcome.reason;
-        event.error = outcome.error;
+        event.error = maskSecrets(outcome.error);
       }
       if (outcome.phase === 'fail' && outcome.mayBeRefusal) event.mayBeRefusal = true;
       if (outcome.phase === 'ok' && outcome.isFromLeader) event.isFromLeader = true;
       if (outcome.phase !== 'ok' && outcome.isUnparsed) event.isUnparsed = true;
       if (timedOutNs !== undefined) event.timedOutNs = timedOutNs;
-      if (outcome.raw !== undefined) event.raw = outcome.raw;
+      if (outcome.raw !== undefined) event.raw = maskData(outcome.raw);
       count(event);
-      return keep(maskData(event));
+      return keep(event);
     },
     append(event) {
       count(event);

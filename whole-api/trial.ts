@@ -1,7 +1,7 @@
 // For `dtest try`: shows the generated requests that a service never accepts.
 import { listWrites } from '../core/api/script.ts';
 import type { RawExchange } from '../core/history/event.ts';
-import { maskExternalText } from '../core/secrets/mask.ts';
+import { maskSecrets } from '../core/secrets/mask.ts';
 import { shorten } from '../core/visible-text.ts';
 import { count, plural } from '../reports/format.ts';
 import type { Execution } from '../runner/execution.ts';
@@ -34,8 +34,8 @@ function assess(execution: Execution): TrialResult {
       selectTelling(writes.flatMap(({ id }) => transcript.exchanges.get(id) ?? [])),
     )
     .map(({ text, answers: [answer] }): RawExchange => ({
-      request: shorten(maskExternalText(text), 200),
-      response: shorten(maskExternalText(`${answer?.status} ${JSON.stringify(answer?.body)}`), 200),
+      request: shorten(maskSecrets(text), 200),
+      response: shorten(maskSecrets(`${answer?.status} ${JSON.stringify(answer?.body)}`), 200),
     }));
   if (exchanges.length === 0) return { came, result };
   const next =

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { ExitedAtStart } from '../../core/cluster/incarnation.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { Statement, StatementConnection } from '../../core/system/statement.ts';
 import type { Phase, Problem, Step } from '../../core/run/exploration.ts';
 import { NotReady } from '../../runner/phases/readiness.ts';
@@ -343,7 +343,7 @@ class Execution implements Disposable {
 
   #track(work: Promise<unknown>): void {
     const tracked = this.#clock.suspendDuring(work).catch((error: unknown) => {
-      const [message = '', ...log] = maskExternalText(messageOf(error)).split('\n');
+      const [message = '', ...log] = maskSecrets(messageOf(error)).split('\n');
       const kind = error instanceof NotReady ? 'hang' : 'error';
       this.#crash.resolve({ kind: error instanceof ExitedAtStart ? 'crash' : kind, message, log });
     });
@@ -378,7 +378,7 @@ function describeError(error: unknown): Problem {
 }
 
 function formatMessage(error: unknown): string {
-  return maskExternalText(stripVTControlCharacters(messageOf(error))).replaceAll(/\s+/g, ' ');
+  return maskSecrets(stripVTControlCharacters(messageOf(error))).replaceAll(/\s+/g, ' ');
 }
 
 const maxFrames = 3;

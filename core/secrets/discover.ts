@@ -1,6 +1,7 @@
 /* Learns the secrets in what the user has configured, so that they are masked wherever they appear. */
+import { findEvidentSecrets, isSecretLogin } from './evident.ts';
 import { listGeneratedParts } from './generated.ts';
-import { addSecret, isPlainObject } from './mask.ts';
+import { addSecret, isPlainObject, isPublic } from './mask.ts';
 import { findSecretPositions, isSecretHeader, isSecretName } from './positions.ts';
 
 /** Environment variables, for the `$NAME` in a command line. */
@@ -42,7 +43,6 @@ export function discoverInHeaders(headers: Readonly<Record<string, string | numb
 export function discoverInEnvironment(variables: Variables): void {
   discoverByValue(variables);
   for (const [name, value = ''] of Object.entries(variables)) {
-    if (value.includes('://')) discoverSecrets(value);
     if (isSecretName(name) && !/session(?:_id)?$|^(?:old)?pwd$/i.test(name) && value.length >= 6) {
       addFoundSecret(value);
     }
@@ -54,15 +54,18 @@ export function discoverByValue(variables: Variables): void {
   for (const value of Object.values(variables)) {
     if (value === undefined) continue;
     for (const part of listGeneratedParts(value)) addSecret(part);
-    for (const found of findSecretPositions(value))
-      if (found.name !== '' && !found.isAmbiguous) addFoundSecret(found.value);
+    discoverEvidentSecrets(value);
   }
 }
 
-/** A URL without a password has the name of a user, unless that is as long as a token. */
+/** Learns what is evidently written as a secret in a text that may also have prose or code. */
+export function discoverEvidentSecrets(text: string): void {
+  for (const found of findEvidentSecrets(text)) if (!isPublic(found)) addFoundSecret(found.value);
+}
+
 function findConfigured(text: string): readonly string[] {
   return findSecretPositions(text)
-    .filter(({ name, value }) => name !== '' || value.includes(':') || value.length >= 16)
+    .filter(({ name, value }) => name !== '' || isSecretLogin(value))
     .map(({ value }) => value);
 }
 

@@ -6,7 +6,6 @@ import {
   addSecretSetting,
   forgetSecrets,
   maskData,
-  maskExternalText,
   maskSecrets,
 } from './mask.ts';
 
@@ -21,13 +20,33 @@ it.each([
   ["rejected {'client_secret': 'abc'}", "rejected {'client_secret': '***'}"],
   ['oauth2=on&password1=abc&password2=abc', 'oauth2=on&password1=***&password2=***'],
   ['401 for Bearer eyJhbGciOi.x-y', '401 for Bearer ***'],
+  ["{ user: 'ann', password: 'marmalade' }", "{ user: 'ann', password: '***' }"],
+  ['db:\n  password: tulip47 # local', 'db:\n  password: *** # local'],
+  ['[db]\npassword = marmalade\n', '[db]\npassword = ***\n'],
+  ["const dbPassword = 'a b';", "const dbPassword = '***';"],
+  ['<user>ann</user><password>abc</password>', '<user>ann</user><password>***</password>'],
   ['POST /release?token=17 {"token": 17}', 'POST /release?token=17 {"token": 17}'],
   [
     'invalid token: expired; --password is required',
     'invalid token: expired; --password is required',
   ],
 ])('the text of a service, %s, is masked as %s', (text, masked) => {
-  expect(maskExternalText(text)).toBe(masked);
+  expect(maskSecrets(text)).toBe(masked);
+});
+
+it.each([
+  'const token = await logIn(`/a?token=${old}`); if (token === old) return;',
+  "unexpected token: '}'",
+  'auth=off session=<nil> --set password=… token={token}',
+  'ssh://deploy@db1',
+])('%s has no secret', (text) => {
+  expect(maskSecrets(text)).toBe(text);
+});
+
+it('a setting that is declared as public stays, whatever its name is', () => {
+  addPublicTexts(['session=sticky', 'session=random']);
+  const text = '--set session=sticky,random --set kv.session=sticky';
+  expect(maskSecrets(`${text} --set session=other`)).toBe(`${text} --set session=***`);
 });
 
 const places = (value: string): readonly string[] => [

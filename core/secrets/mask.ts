@@ -2,6 +2,7 @@
  * The one step through which everything passes that dtest saves or prints. Secrets are known to the
  * whole process, because an error or a log line may surface far from the run that it belongs to.
  */
+import { findEvidentSecrets } from './evident.ts';
 import { type Span, findDespiteEscapes } from './json-escapes.ts';
 import { type SecretPosition, findSecretPositions, isSecretName } from './positions.ts';
 
@@ -40,13 +41,19 @@ export function forgetSecrets(): void {
   matcher = undefined;
 }
 
-function hasSecrets(): boolean {
-  return secrets.size > 0 || secretSettings.size > 0;
+/**
+ * Masks the known secrets in a string, and what is evidently written as one, such as a token that a
+ * service has issued. Call it before the text is truncated or escaped.
+ */
+export function maskSecrets(text: string): string {
+  const masked = maskKnownSecrets(text);
+  return maskPositions(masked, findEvidentSecrets(masked), (position) =>
+    isPublic(position) ? null : [0, position.value.length],
+  );
 }
 
-/** Masks the known secrets in a string. Call it before the text is truncated or escaped. */
-export function maskSecrets(text: string): string {
-  if (!hasSecrets()) return text;
+function maskKnownSecrets(text: string): string {
+  if (secrets.size === 0 && secretSettings.size === 0) return text;
   const { words, literals, common } = (matcher ??= createMatcher());
   const masked = maskSpans(text, [...findMatches(text, words), ...findLiterals(text, literals)]);
   const mayHaveCommon = common.length > 0 && masked.includes('\\');
@@ -59,21 +66,13 @@ export function maskSecrets(text: string): string {
   return maskPositions(masked, positions, (position) => findKnownPart(masked, position, common));
 }
 
-/** Also masks what is unmistakably written as a secret, such as a token that a service has issued. */
-export function maskExternalText(text: string): string {
-  const masked = maskSecrets(text);
-  return maskPositions(masked, findSecretPositions(masked), (position) =>
-    position.isAmbiguous || isFencingToken(position) ? null : [0, position.value.length],
-  );
-}
-
 /**
  * Masks bytes of an unknown format, in which a secret may have any neighbors and no name. They may be
  * a part of something larger, such as a page of a file, so they can begin or end inside a secret.
  */
 export function maskRawData(text: string): string {
   const spans = [...findRawSecrets(text), ...findDespiteEscapes(text, findCutSecrets)];
-  return maskExternalText(maskSpans(text, spans));
+  return maskSecrets(maskSpans(text, spans));
 }
 
 /** Finds the whole secrets in bytes of an unknown format. */
@@ -116,7 +115,7 @@ function* listOffsets(text: string, part: string): Generator<number> {
  * as they are, so that the data has the same verdict.
  */
 export function maskData<Data>(data: Data): Data {
-  return hasSecrets() ? (maskValue(data) as Data) : data;
+  return maskValue(data) as Data;
 }
 
 /** Masks the messages and stack traces of an error and its causes, in place. */
@@ -133,16 +132,27 @@ export function maskError(error: unknown): void {
 function maskValue(value: unknown): unknown {
   // A single word is a name, such as that of a verdict or a node.
   if (typeof value === 'string') return isWord(value) ? value : maskSecrets(value);
-  if (Array.isArray(value)) return value.map(maskValue);
-  if (!isPlainObject(value)) return value;
-  const fields = Object.entries(value).map(([name, field]) => {
-    if ('op' in value && (name === 'key' || name === 'value')) return [name, field];
-    return [
-      name,
-      name === 'settings' && isPlainObject(field) ? maskSettings(field) : maskValue(field),
-    ];
-  });
-  return Object.fromEntries(fields);
+  if (Array.isArray(value)) {
+    const items = value.map(maskValue);
+    return items.some((item, at) => !Object.is(item, value[at])) ? items : value;
+  }
+  return isPlainObject(value) ? maskFields(value) : value;
+}
+
+/** Every event of a history passes through here, so an object is copied only if it changes. */
+function maskFields(value: Readonly<Record<string, unknown>>): unknown {
+  // What hangs on a symbol is not masked, and a copy leaves it out.
+  const hasHidden = secrets.size > 0 && Object.getOwnPropertySymbols(value).length > 0;
+  const copy = (): Record<string, unknown> => Object.fromEntries(Object.entries(value));
+  let masked = hasHidden ? copy() : undefined;
+  for (const name of Object.keys(value)) {
+    if ((name === 'key' || name === 'value') && 'op' in value) continue;
+    const field = value[name];
+    const result =
+      name === 'settings' && isPlainObject(field) ? maskSettings(field) : maskValue(field);
+    if (!Object.is(result, field)) (masked ??= copy())[name] = result;
+  }
+  return masked ?? value;
 }
 
 function maskSettings(settings: Readonly<Record<string, unknown>>): unknown {
@@ -165,9 +175,15 @@ function isSecretSetting(name: string): boolean {
   return secretSettings.has(name) || secretSettings.has(name.slice(name.indexOf('.') + 1));
 }
 
-/** Fencing tokens are evidence, so a numeric `token` stays. */
-function isFencingToken({ name, value }: SecretPosition): boolean {
-  return /^-*(?:fence_?|fencing_?)?token$/i.test(name) && /^(?:\d+|\{token\})$/.test(value);
+/** Whether an assignment belongs to a public text. A campaign lists several values of a setting. */
+export function isPublic({ name, value }: Pick<SecretPosition, 'name' | 'value'>): boolean {
+  const setting = name.slice(name.lastIndexOf('.') + 1);
+  return value.split(',').every((each) => isInPublicText(`${setting}=${each}`));
+}
+
+function isInPublicText(part: string): boolean {
+  const lowercase = part.toLowerCase();
+  return publicTexts.values().some((text) => text.includes(lowercase));
 }
 
 /** Returns the part of a position's value that is masked. */
@@ -293,8 +309,7 @@ function isWord(text: string): boolean {
 function isCommon(secret: string): boolean {
   if (secret.length < minDistinctLength || /^(?:password|secret|session)$/i.test(secret))
     return true;
-  const lowercase = secret.toLowerCase();
-  return [...publicTexts].some((text) => text.includes(lowercase));
+  return isInPublicText(secret);
 }
 
 /** Lists a secret as it is, and as it is written in a URL, a form, JSON, a shell word and base64. */

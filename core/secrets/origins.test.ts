@@ -4,7 +4,9 @@ import { forgetSecrets, maskSecrets } from './mask.ts';
 import {
   discoverInFile,
   discoverInRequest,
-  discoverNamedVariables,
+  discoverInSource,
+  discoverInStart,
+  discoverInVariables,
   discoverOutsideValue,
 } from './origins.ts';
 
@@ -51,7 +53,7 @@ it('a password of a password manager is masked, whatever its symbols are', async
 });
 
 it('only the variables that a module names are secrets', () => {
-  discoverNamedVariables('const { SALT } = process.env;', { SALT: 'a!b?c$d', LANG: 'en_US.UTF-8' });
+  discoverInSource('const { SALT } = process.env;', { SALT: 'a!b?c$d', LANG: 'en_US.UTF-8' });
   expect(maskSecrets('a!b?c$d en_US.UTF-8')).toBe('*** en_US.UTF-8');
 });
 
@@ -59,4 +61,15 @@ it('a value of a larger file is a secret only if a request contains it', () => {
   discoverInFile('{"title": "The small store", "door": "open; sesame"}');
   discoverInRequest('GET {key} open; sesame', {});
   expect(maskSecrets('The small store: open; sesame')).toBe('The small store: ***');
+});
+
+it('a value of a larger file is a secret if a node is started with it', () => {
+  discoverInFile('{"name": "left!out", "door": "open!sesame"}');
+  discoverInStart(['./server', '--door=open!sesame']);
+  expect(maskSecrets('left!out open!sesame')).toBe('left!out ***');
+});
+
+it('the variables of a file are secrets, unless they only configure something', () => {
+  discoverInVariables({ DOOR: 'a!b?c$d', DB_PASS: 'marmalade', TITLE: 'My shop', HOST: 'db:5432' });
+  expect(maskSecrets('a!b?c$d, marmalade, My shop, db:5432')).toBe('***, ***, My shop, db:5432');
 });

@@ -11,8 +11,11 @@ export interface SecretPosition {
   readonly isAmbiguous: boolean;
 }
 
-const secretName =
-  /(?:token|secret|(?<!by|com)pass|passw(?:or)?d\d?|passphrase|pwd|(?:api|access|private|secret|master|encryption)[_-]?key|auth|authorization|credentials?|signature|cookie|session(?:[_-]?id)?|jwt)$/i;
+/** A pattern for the words with which a secret name ends. */
+export const secretWords =
+  /token|secret|(?<!by|com)pass|passw(?:or)?d\d?|passphrase|pwd|(?:api|access|private|secret|master|encryption)[_-]?key|auth|authorization|credentials?|signature|cookie|session(?:[_-]?id)?|jwt/
+    .source;
+const secretName = new RegExp(`(?:${secretWords})$`, 'i');
 
 /** Whether a flag, field, variable or setting has a name such as `API_KEY`, or `password2` in a form. */
 export function isSecretName(name: string): boolean {
@@ -38,6 +41,7 @@ const passwordFlags: readonly (readonly [program: RegExp, flag: string])[] = [
 
 /** A word and its separator: `name=`, `"name": ` or `--name `. In `-pVALUE` there is none. A word without one matches too, so that a long value is passed only once. */
 const label = /(?<![\w.-])(?:(-p)(?=[^\s=-])|([\w.-]+)(\\?["']?[ \t]*[=:][ \t]*|[ \t]+)?)/g;
+const element = /<([\w.:-]+)>([^<\n]+)<\/\1>/g;
 const urlLogin = /(?<=:\/\/)[^\s/"']+(?=@)/g;
 
 /** Finds the positions of secrets, in order. They may overlap. */
@@ -52,8 +56,11 @@ export function findSecretPositions(
     const position = readPosition(found, isSecret);
     if (position !== null && position.value !== '') positions.push(position);
   }
-  if (!text.includes('@')) return positions;
-  for (const { 0: value, index: start } of text.matchAll(urlLogin)) {
+  for (const { 1: name = '', 2: value = '', index } of text.matchAll(element)) {
+    if (isSecret(name))
+      positions.push({ start: index + name.length + 2, value, name, isAmbiguous: false });
+  }
+  for (const { 0: value, index: start } of text.includes('@') ? text.matchAll(urlLogin) : []) {
     positions.push({ start, value, name: '', isAmbiguous: false });
   }
   return positions.sort((one, other) => one.start - other.start);

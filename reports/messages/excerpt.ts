@@ -1,5 +1,5 @@
 // Turns the data of a system under test into one line of text.
-import { maskExternalText, maskRawData } from '../../core/secrets/mask.ts';
+import { maskSecrets, maskRawData } from '../../core/secrets/mask.ts';
 import { clip, revealHiddenCharacters } from '../../core/visible-text.ts';
 
 const maxTextLength = 1000;
@@ -13,7 +13,7 @@ export const maxMaskedBytes = 2 * maxBytes;
 
 /** Masks, escapes and shortens a line of a log, or a description. */
 export function excerptText(text: string): string {
-  return escape(clip(maskExternalText(text), maxTextLength));
+  return escape(clip(maskSecrets(text), maxTextLength));
 }
 
 /** Shows the beginning and the end of some bytes, and the surroundings of the first match of each pattern. */

@@ -10,7 +10,6 @@ import type { RunFinding } from '../../core/verdict/finding.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { RunWarning } from '../../core/run/run.ts';
-import { maskSecrets } from '../../core/secrets/mask.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 import { findExpectedExit } from '../findings/expected-exits.ts';
 import {
@@ -35,7 +34,6 @@ import {
   type LogRecords,
   createLineLocator,
   describeOrigin,
-  identifyLine,
   removeTimeLabel,
 } from './line-times.ts';
 import { type SurvivedError, judgeSurvivedErrors } from './survived-errors.ts';
@@ -67,6 +65,13 @@ export interface LogAnalysis {
 export const fatalReport =
   /WARNING: DATA RACE|Sanitizer|\bSIG(?:SEGV|ABRT)\b|[Ss]egmentation fault|double free|heap out of memory|Out of memory: Killed|\bPANIC\b|"level":\s?"(?:panic|fatal)"|Assertion [`'].*' failed/;
 
+/** Ends a line that matched one of the user's `logViolations` only before it was masked. */
+export const maskedMatchNote = '[dtest] this line matched logViolations before it was masked';
+const maskedMatch: LogPattern = {
+  name: 'match of logViolations',
+  expression: new RegExp(RegExp.escape(maskedMatchNote)),
+};
+
 /** Lists the user's `logViolations`. */
 export function listDeclaredPatterns({ plan, system }: Declarations): readonly LogPattern[] {
   return [
@@ -85,8 +90,12 @@ export async function analyzeLogs(
 ): Promise<LogAnalysis> {
   const logs = streams.map((log) => ({ ...log, lines: [...log.lines] }));
   const declared = listDeclaredPatterns(options);
+  const hasMaskedMatch = logs.some(({ lines }) =>
+    lines.some((line) => line.includes(maskedMatchNote)),
+  );
+  const wanted = hasMaskedMatch ? [...declared, maskedMatch] : declared;
   const verdicts: JudgedVerdict[] =
-    declared.length === 0 ? [] : [await search(logs.map(removeTimeLabels), declared)];
+    declared.length === 0 ? [] : [await search(logs.map(removeTimeLabels), wanted)];
   if (logs.length === 0) return { verdicts, warnings: [] };
 
   // The search for crashes tells uncaught exceptions from handled ones, which one line cannot.
@@ -129,7 +138,7 @@ export function checkExcerpts(
   const logs = [...excerpts].map(([node, log]) => ({
     node,
     file,
-    lines: maskSecrets(log).split('\n'),
+    lines: log.split('\n'),
   }));
   return analyzeLogs(logs, options);
 }
@@ -268,7 +277,7 @@ function listSurvivedExceptions(
   declarations: Declarations,
 ): SurvivedError[] {
   return exceptions.flatMap(({ message: line, isConclusive, isRuntimeError, span }) => {
-    const isCrash = crashes.some(({ cause }) => maskSecrets(cause) === line);
+    const isCrash = crashes.some(({ cause }) => cause === line);
     if (isConclusive || isCrash || findLogPattern(line, patterns) !== undefined) return [];
     const seen = { kind: 'logged-failure', lines: [line] } as const;
     if (findExpectedExit(seen, declarations) !== undefined) return [];
@@ -286,7 +295,7 @@ function createCrashMatcher(
   crashes: readonly JudgedCrash[],
 ): (text: string, locate: () => LineOrigin) => JudgedCrash | undefined {
   const unmatched = crashes.flatMap((crash) =>
-    crash.report.map((line) => ({ crash, text: identifyLine(line) })),
+    crash.report.map((line) => ({ crash, text: normalizeLine(line) })),
   );
   return (text, locate) => {
     const at = unmatched.findIndex((each) => {

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { checkExcerpts } from './analyze.ts';
 import { LogExcerpt } from './excerpt.ts';
 import { findUncaughtExceptions } from './uncaught-exceptions.ts';
 
@@ -61,4 +62,16 @@ it.each([5000, 16_380, 90_000])('a match at column %i of an endless line is kept
   const { text } = reduce(`${'x'.repeat(column)}ledger is off${'x'.repeat(200_000)}${noise(2000)}`);
   expect(text).toContain('ledger is off');
   expect(text.length).toBeLessThan(50_000);
+});
+
+it('a line that matches a declared pattern only before it is masked is still a violation', async () => {
+  const declarations = { plan: { ...plan, logViolations: ['session=\\w+ expired'] }, system: {} };
+  const excerpt = new LogExcerpt(declarations);
+  excerpt.add('session=k3Xp9 opened\nsession=k3Xp9 expired\n');
+  const text = excerpt.finish();
+  expect(text).not.toContain('k3Xp9');
+  const options = { ...declarations, nemeses: new Map(), windows: [] };
+  const { verdicts } = await checkExcerpts(new Map([['n1', text]]), options);
+  expect(verdicts[0]?.valid).toBe('invalid');
+  expect(verdicts[0]?.summary).toContain('line 2');
 });

@@ -4,7 +4,7 @@ import { isLogText, listExpectedExits } from '../findings/expected-exits.ts';
 import type { Declarations } from '../findings/observation.ts';
 import { parseAssertion, parseGoal } from './assertions.ts';
 import { isProcessNote, removeTimeLabel } from './line-times.ts';
-import { fatalReport, listDeclaredPatterns } from './analyze.ts';
+import { fatalReport, listDeclaredPatterns, maskedMatchNote } from './analyze.ts';
 import { detectException, maxReportLines, normalizeLine } from './uncaught-exceptions.ts';
 import { detectReport, endsReport, maxDetectorLines } from './detector-reports.ts';
 
@@ -14,7 +14,7 @@ const overlapLength = 1024;
 
 /**
  * Reduces a log of any length to its tail and the earlier lines that the analysis looks for, so that
- * both have the same verdict. Each kind of line has its own limit, and cannot crowd out another.
+ * both have the same verdict, and masks it. Each kind of line has its own limit, and cannot crowd out another.
  */
 export class LogExcerpt {
   /** Whether so many crashes were logged that some were dropped, which may lack the others' excuse. */
@@ -54,13 +54,25 @@ export class LogExcerpt {
   finish(): string {
     this.#trim();
     this.#noteOmission();
-    return [...this.#kept, ...this.#window.map(({ text }) => text), this.#partialLine].join('\n');
+    const lines = [...this.#kept, ...this.#window.map(({ text }) => text), this.#partialLine];
+    if (this.#declared.length === 0) return maskSecrets(lines.join('\n'));
+    return lines.map((line) => this.#mask(line)).join('\n');
+  }
+
+  /** Notes a match of a declared pattern that the mask would destroy. */
+  #mask(line: string): string {
+    const masked = maskSecrets(line);
+    if (masked === line) return line;
+    const [before, after] = [line, masked].map((each) =>
+      findLogPattern(removeTimeLabel(each), this.#declared),
+    );
+    return before === undefined || after !== undefined ? masked : `${masked} ${maskedMatchNote}`;
   }
 
   /** Adds all parts of a long line but the last, which it returns. */
   #wrap(line: string): string {
     // Half of a secret could not be masked later.
-    let rest = line.length > 2 * maxLineLength ? maskSecrets(line) : line;
+    let rest = line.length > 2 * maxLineLength ? this.#mask(line) : line;
     while (rest.length > 2 * maxLineLength) {
       this.#window.push({ text: rest.slice(0, maxLineLength) });
       rest = `…${rest.slice(maxLineLength - overlapLength)}`;

@@ -2,7 +2,6 @@
 // only what came after it. The timestamps of programs have too many formats and clocks for that.
 
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { Circumstances, Occurrence, ProcessFailure } from '../findings/observation.ts';
 import type { IncarnationSpan } from '../verdict/incarnation-spans.ts';
 import { normalizeLine } from './uncaught-exceptions.ts';
@@ -15,7 +14,7 @@ export interface LogSample {
   readonly phase: 'begin' | 'heal';
   /** Whether all of its log could be read, so that a line which is missing came later. */
   readonly isWhole: boolean;
-  /** How often it had printed each line that may become a finding, by `identifyLine`. */
+  /** How often it had printed each line that may become a finding, by `normalizeLine`. */
   readonly counts: ReadonlyMap<string, number>;
 }
 
@@ -115,11 +114,6 @@ function locateByLabel(
   };
 }
 
-/** Returns what stays the same of a line while its log grows and is saved. */
-export function identifyLine(line: string): string {
-  return normalizeLine(maskSecrets(line));
-}
-
 /** A line was printed after the last sample that lacks it, and before the first one that has it. */
 function locateBySamples(
   { node, lines, at }: { node: NodeId; lines: readonly string[]; at: number },
@@ -127,7 +121,7 @@ function locateBySamples(
   { windows, logSamples = [] }: Circumstances & LogRecords,
 ): LineOrigin {
   const samples = logSamples.filter((sample) => sample.node === node);
-  const text = identifyLine(lines[at] ?? '');
+  const text = normalizeLine(lines[at] ?? '');
   const earlierCount =
     samples.length === 0
       ? 0

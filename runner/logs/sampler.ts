@@ -1,9 +1,9 @@
 import { commonPatterns, findLogPattern } from '../../checkers/log-patterns.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import { parseAssertion } from './assertions.ts';
-import { type LogSample, identifyLine } from './line-times.ts';
+import type { LogSample } from './line-times.ts';
 import { type LogSources, readLogs } from './read.ts';
-import { findUncaughtExceptions } from './uncaught-exceptions.ts';
+import { findUncaughtExceptions, normalizeLine } from './uncaught-exceptions.ts';
 
 /** Notes what real nodes have logged so far, which orders their lines and the faults. */
 export class LogSampler {
@@ -44,6 +44,6 @@ function countSuspiciousLines(log: string): Map<string, number> {
         findLogPattern(line, commonPatterns) !== undefined ||
         typeof parseAssertion(line) === 'object',
     );
-  const groups = Map.groupBy(suspicious, identifyLine);
+  const groups = Map.groupBy(suspicious, normalizeLine);
   return new Map([...groups].map(([text, same]) => [text, same.length]));
 }

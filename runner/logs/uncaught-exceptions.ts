@@ -1,4 +1,3 @@
-import { maskSecrets } from '../../core/secrets/mask.ts';
 import { namesDiskError, runtimeErrors } from './defects.ts';
 import { readTraceback } from './python-tracebacks.ts';
 
@@ -73,8 +72,7 @@ export function splitLog(log: string): string[] {
 export function normalizeLine(line: string): string {
   // The labels go first, so that a long line is cut at the same place with and without them.
   const text = line.replace(colorCode, '').replace(processLabel, '');
-  // Half of a secret could not be masked later.
-  return (text.length > maxLineLength ? maskSecrets(text).slice(0, maxLineLength) : text).trimEnd();
+  return text.slice(0, maxLineLength).trimEnd();
 }
 
 const nodeVersion = /^Node\.js v\d+\.\d+\.\d+\S*$/;

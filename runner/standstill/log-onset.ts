@@ -8,10 +8,11 @@ import type { Node } from '../../core/cluster/cluster.ts';
 import { type LogCursor, isMonitored } from '../../core/cluster/incarnation.ts';
 import { findFirstError } from '../../core/cluster/log-summary.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { Clock } from '../../core/time/clock.ts';
 import type { LogOnset } from '../../core/verdict/finding.ts';
-import { identifyLine, removeTimeLabel } from '../logs/line-times.ts';
-import { findUncaughtExceptions } from '../logs/uncaught-exceptions.ts';
+import { removeTimeLabel } from '../logs/line-times.ts';
+import { findUncaughtExceptions, normalizeLine } from '../logs/uncaught-exceptions.ts';
 import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 
 /** The characters that a sample keeps of each log. Routine lines recur well within that. */
@@ -48,7 +49,7 @@ export class LogSamples {
         if (typeof chunk === 'string') text = (text + chunk).slice(-maxSampleLength);
       }
       // A substring would keep its whole chunk in memory.
-      return structuredClone(text);
+      return structuredClone(maskSecrets(text));
     });
     const texts = await Promise.all(reads.map((read) => read.catch(() => '')));
     this.#samples.push({ timeNs: this.#clock.nowNs(), texts });
@@ -84,7 +85,7 @@ export function findLogOnset(
 }
 
 function classify(line: string): string {
-  const text = identifyLine(line).trim();
+  const text = normalizeLine(line).trim();
   return text.startsWith('[dtest]') ? '' : classifyLogLine(text);
 }
 
@@ -101,9 +102,9 @@ function findCandidate(
   const create = (at: number, quoted: readonly string[], severity: number): Candidate => ({
     node,
     line: at + 1,
-    message: identifyLine(lines[at] ?? '').trim(),
+    message: normalizeLine(lines[at] ?? '').trim(),
     count: listPlaces(at).length,
-    lines: quoted.map(identifyLine),
+    lines: quoted.map(normalizeLine),
     severity,
   });
 

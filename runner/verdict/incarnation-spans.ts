@@ -2,6 +2,7 @@
 
 import type { Node } from '../../core/cluster/cluster.ts';
 import { type Incarnation, type NodeExit, isMonitored } from '../../core/cluster/incarnation.ts';
+import { maskData } from '../../core/secrets/mask.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 
 /** One process of a node. */
@@ -43,7 +44,8 @@ export async function listIncarnationSpans(
   nowNs: () => number,
 ): Promise<IncarnationSpan[]> {
   const lists = nodes.filter(isMonitored).map(async (node) => {
-    const incarnations = await node.incarnations();
+    // What is later cut from a log, or has its digits replaced, could no longer be masked.
+    const incarnations = maskData(await node.incarnations());
     return toIncarnationSpans(node.id, incarnations, nowNs());
   });
   return (await Promise.all(lists)).flat();

@@ -36,7 +36,7 @@ const maxWords: Readonly<Record<string, number>> = {
   'install.md': 900,
   'libraries.md': 1700,
   'long-runs.md': 500,
-  'nodes.md': 1600,
+  'nodes.md': 1700,
   'simulator.md': 1200,
   'test-a-service.md': 1600,
   'topologies.md': 1800,

@@ -6,7 +6,8 @@ import { stripTypes } from '../../core/host/strip-types.ts';
 import { readTextFile } from '../../core/host/text-file.ts';
 import { isObject } from '../../core/json.ts';
 import type { System } from '../../core/system/system.ts';
-import { discoverNamedVariables } from '../../core/secrets/origins.ts';
+import { discoverInSource } from '../../core/secrets/origins.ts';
+import { discoverAtPath } from './secret-files.ts';
 import { watchReads } from './watch-reads.ts';
 
 const dtestUrl = entryUrl('index.ts').href;
@@ -147,7 +148,7 @@ async function importInstance(
   } finally {
     hooks.deregister();
     // Afterwards, because a module may load further variables from a file.
-    for (const url of ownUrls) discoverNamedVariables(readSource(url), process.env);
+    for (const url of ownUrls) discoverInModule(url);
   }
   throw await addPosition(
     failure,
@@ -155,12 +156,14 @@ async function importInstance(
   );
 }
 
-function readSource(url: string): string {
+/** Learns the secrets in a module, which may also be data, such as JSON. */
+function discoverInModule(url: string): void {
+  const path = fileURLToPath(url);
   const source = ownModules.get(url)?.source as string | undefined;
-  return (
-    source ??
-    (/\.c?[jt]s$/.test(url) && existsSync(new URL(url)) ? readTextFile(fileURLToPath(url)) : '')
-  );
+  if (source !== undefined) discoverInSource(source, process.env);
+  else if (/\.c?[jt]s$/.test(path) && existsSync(path))
+    discoverInSource(readTextFile(path), process.env);
+  else discoverAtPath(path);
 }
 
 /** Adds the file and the line to a syntax error. */

@@ -2,7 +2,7 @@ import { type Address, formatAddress } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import type { NodeConfig, PortSpec } from '../../core/system/system.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { SystemDefinition } from './definition.ts';
 import type { Peer, StartingNode } from './peer.ts';
 
@@ -78,6 +78,6 @@ export function parseAddress(text: string): Address {
   const [, host = '', port = ''] = /^([^/]+):(\d+)$/.exec(text.trim()) ?? [];
   if (host !== '') return { host: host.replace(/^\[|\]$/g, ''), port: Number(port) };
   throw new Error(
-    `expected an address such as 10.0.0.5:8080 or https://kv1.example.com, without a path or credentials, in \`addresses\`, got "${maskExternalText(text)}"`,
+    `expected an address such as 10.0.0.5:8080 or https://kv1.example.com, without a path or credentials, in \`addresses\`, got "${maskSecrets(text)}"`,
   );
 }

@@ -1,5 +1,5 @@
 import type { Outcome, RawExchange } from '../../core/history/event.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import { abbreviate } from './abbreviate.ts';
 import { formatRecorded } from './outcomes.ts';
 
@@ -29,7 +29,7 @@ function detach(part: string): string {
 }
 
 function maskAndShorten(text: string, maxLength: number): string {
-  const masked = maskExternalText(text.slice(0, maxMaskedLength)).trim();
+  const masked = maskSecrets(text.slice(0, maxMaskedLength)).trim();
   if (masked.length <= maxLength && text.length <= maxMaskedLength) return masked;
   const isOutput = masked.includes('\n') && !/[{[]\s*\n|<\/\w+>/.test(masked);
   if (isOutput && text.length <= maxMaskedLength) return abbreviate(masked, maxLength);
@@ -72,7 +72,7 @@ function keepLongResponse(raw: RawExchange, response: string): void {
 /** Returns up to 50,000 characters of the response of a recent outcome, with its secrets masked. */
 export function getLongResponse({ raw }: Outcome): string | undefined {
   const long = raw && longResponses.get(raw);
-  return long === undefined ? raw?.response : maskExternalText(long).trim();
+  return long === undefined ? raw?.response : maskSecrets(long).trim();
 }
 
 /** Collects what user code records during one operation. */

@@ -1,7 +1,7 @@
 /* Builds the shapes of a system file's values. Node.js runs the file without checking its types. */
 import { type Shape, formatGiven } from '../../core/options/definitions.ts';
 import { isObject } from '../../core/json.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 
 type Test = Shape['matches'];
 
@@ -26,7 +26,5 @@ export function recordOf(...tests: readonly Test[]): Test {
 /** Throws unless the value has the shape. `subject` names the value, as in "`port`". */
 export function assertMatches(value: unknown, { expected, matches }: Shape, subject: string): void {
   if (matches(value)) return;
-  throw new Error(
-    `expected ${subject} to be ${expected}, got ${maskExternalText(formatGiven(value))}`,
-  );
+  throw new Error(`expected ${subject} to be ${expected}, got ${maskSecrets(formatGiven(value))}`);
 }

@@ -15,7 +15,7 @@ import {
   statusField,
 } from '../observations/transcript.ts';
 import type { Json } from '../../core/json.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 
@@ -150,7 +150,7 @@ export class Narrator {
     let named = text;
     for (const [value, { name }] of this.#names)
       named = named.replaceAll(value, name).replaceAll(encodeURIComponent(value), name);
-    return shorten(maskExternalText(named), maxLength);
+    return shorten(maskSecrets(named), maxLength);
   }
 }
 
@@ -161,7 +161,7 @@ function skipCommonStart(
   const [one, other] = both;
   if (typeof one !== 'string' || typeof other !== 'string') return both;
   // A secret is recognized only as a whole.
-  const [first, second] = [maskExternalText(one), maskExternalText(other)];
+  const [first, second] = [maskSecrets(one), maskSecrets(other)];
   let common = 0;
   while (common < first.length && first[common] === second[common]) common++;
   if (common <= 2 * shownContext) return both;

@@ -16,7 +16,7 @@ import {
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { Outcome } from '../../core/history/event.ts';
 import { type Json, isObject } from '../../core/json.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { RunContext } from '../../runner/run-context.ts';
 
 const maxRecordedLength = 300;
@@ -119,7 +119,7 @@ function toOutcome(answer: ApiAnswer, kind: keyof typeof apiOps): Outcome {
 
 /** A history keeps the values of operations unmasked, so the secrets must go here. */
 function excerpt(text: string): string {
-  const masked = maskExternalText(text.slice(0, 4 * maxRecordedLength));
+  const masked = maskSecrets(text.slice(0, 4 * maxRecordedLength));
   return masked.length > maxRecordedLength
     ? `${masked.slice(0, maxRecordedLength).toWellFormed()}…`
     : masked;

@@ -10,7 +10,9 @@ import { ErasedLogs } from './erased-logs.ts';
 const directory = createSuiteDirectory();
 
 it('a log is reported once if a restart empties it, and not if it grows or is rotated', async () => {
-  const logs = new ErasedLogs(() => streamFileLogs(directory, ['*.log']));
+  const logs = new ErasedLogs(() =>
+    streamFileLogs({ directory, patterns: ['*.log'], locate: String }),
+  );
   const path = join(directory, 'kv.log');
   const restart = async (text: string): Promise<string> => {
     await logs.copyFiles();
@@ -31,7 +33,10 @@ it('a log that is too large to copy may grow, and is unreadable once a restart e
   const large = join(directory, 'large');
   mkdirSync(large);
   const write = (name: string, text: string): void => writeFileSync(join(large, name), text);
-  const logs = new ErasedLogs(() => streamFileLogs(large, ['big.log', 'small.log']), 1 << 20);
+  const logs = new ErasedLogs(
+    () => streamFileLogs({ directory: large, patterns: ['big.log', 'small.log'], locate: String }),
+    1 << 20,
+  );
   const lines = 'the same line\n'.repeat(100_000);
   write('big.log', `${lines}failure\n`);
   write('small.log', 'assertion failed\n');

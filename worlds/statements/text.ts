@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 
 /** No more of a value is decoded. It far exceeds what is shown, so a secret is masked before it is cut. */
 export const maxDecodedBytes = 32 * 1024;
@@ -10,7 +10,7 @@ export const maxValues = 100;
 
 /** Masks a string, puts it on one line, and truncates it. */
 export function formatText(text: string, maxLength = maxTextLength): string {
-  return toLine(maskExternalText(text), maxLength);
+  return toLine(maskSecrets(text), maxLength);
 }
 
 export function toLine(masked: string, maxLength = maxTextLength): string {
@@ -20,7 +20,7 @@ export function toLine(masked: string, maxLength = maxTextLength): string {
 /** Returns a value as masked and truncated text, or its size if it is binary. */
 export function formatValue(value: Buffer, maxLength = maxValueLength): string {
   const text = decodeText(value);
-  return text === null ? `(${value.length} bytes)` : truncate(maskExternalText(text), maxLength);
+  return text === null ? `(${value.length} bytes)` : truncate(maskSecrets(text), maxLength);
 }
 
 /** Returns null for binary data. The last character may be incomplete. */

@@ -1,5 +1,5 @@
 import type { System } from '../../../core/system/system.ts';
-import { maskExternalText, maskSecrets } from '../../../core/secrets/mask.ts';
+import { maskSecrets } from '../../../core/secrets/mask.ts';
 import { discoverInSettings } from '../../../core/options/settings.ts';
 import { nullSystems } from '../load/null/index.ts';
 import type { Subject } from '../analysis/cells.ts';
@@ -102,12 +102,12 @@ function parseScopedSetting(text: string, all: readonly System[]): ScopedSetting
   const setting: GivenSetting = [name.slice(dot + 1), value];
   if (systemName !== null && all.every((system) => system.name !== systemName)) {
     throw new UsageError(
-      `expected --set to name one of ${all.map((system) => system.name).join(', ')}, got "${maskExternalText(text)}"`,
+      `expected --set to name one of ${all.map((system) => system.name).join(', ')}, got "${maskSecrets(text)}"`,
     );
   }
   if (systemName === null && !all.some((system) => has(system, name))) {
     throw new UsageError(
-      `expected a setting of ${all.map((system) => system.name).join(' or ')}, got --set "${maskExternalText(text)}"; see dtest list systems`,
+      `expected a setting of ${all.map((system) => system.name).join(' or ')}, got --set "${maskSecrets(text)}"; see dtest list systems`,
     );
   }
   return { systemName, setting };

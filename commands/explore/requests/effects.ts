@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import { subtract } from '../../../core/collections/arrays.ts';
 import { tryParseExactJson } from '../../../core/exact-json.ts';
-import { isPlainObject, mask, maskExternalText } from '../../../core/secrets/mask.ts';
+import { isPlainObject, mask, maskSecrets } from '../../../core/secrets/mask.ts';
 import { isSecretName } from '../../../core/secrets/positions.ts';
 import { shorten } from '../../../core/visible-text.ts';
 import { replaceGenerated } from '../../../core/secrets/generated.ts';
@@ -260,6 +260,6 @@ function formatValue(
     (value.length >= minOpaqueLength && names.some(namesSecret))
   )
     return mask;
-  const text = shorten(maskExternalText(value), 200);
+  const text = shorten(maskSecrets(value), 200);
   return /^\S+$/.test(text) ? text : `"${text}"`;
 }

@@ -1,6 +1,6 @@
 // Finds the listed requests that never did what they are listed for, so that their cases show nothing.
 import { inspect } from 'node:util';
-import { maskExternalText } from '../../../core/secrets/mask.ts';
+import { maskSecrets } from '../../../core/secrets/mask.ts';
 import { oneLine } from '../../../reports/markup/one-line.ts';
 import { describeBaseline } from '../baseline.ts';
 import { passesLogin } from '../login-page.ts';
@@ -24,7 +24,7 @@ export function listIneffective(
     if (first === undefined) return [];
     if (opaqueStores.length > 0) return opaqueStores.slice(0, 1);
     if (own.every(({ responses }) => responses.at(-1)?.isRefused)) {
-      return `${name} was refused in every serial order, with ${formatStatus(first)}: ${oneLine(maskExternalText(inspect(first.body)), 120)}`;
+      return `${name} was refused in every serial order, with ${formatStatus(first)}: ${oneLine(maskSecrets(inspect(first.body)), 120)}`;
     }
     const writes = [...(comparedWrites.get(name)?.values() ?? [])];
     const login = suspectedLogins.get(name);

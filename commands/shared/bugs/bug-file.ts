@@ -7,6 +7,7 @@ import { readJsonFile } from '../../../core/host/text-file.ts';
 import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import { assertKnown } from '../../../core/options/nearest.ts';
 import type { Settings } from '../../../core/options/settings.ts';
+import { maskData } from '../../../core/secrets/mask.ts';
 import type { BugIdentity } from '../../../core/verdict/bug.ts';
 import { type BugSymptom, identityFields } from '../../../diagnosis/bugs/identity.ts';
 import type { RememberedBug } from '../../../diagnosis/bugs/matching.ts';
@@ -62,7 +63,8 @@ export async function readBugFile(path: string): Promise<BugFile> {
     throw new UsageError(`expected a bug file at ${path}: ${messageOf(error)}`);
   });
   const advice = `${path} is not a valid bug file, so correct or remove it`;
-  return blameInput(advice, () => ({ ...parseBug(readJsonFile(path)), path }));
+  // The failures with which it is compared are masked.
+  return blameInput(advice, () => ({ ...maskData(parseBug(readJsonFile(path))), path }));
 }
 
 export async function writeBugFile(bug: BugFile): Promise<void> {

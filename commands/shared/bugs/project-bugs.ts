@@ -127,7 +127,10 @@ export function chooseBugPath(
   scope: BugScope,
   bug: BugPattern & { readonly plan: SeedPlan },
 ): string {
-  const words = bug.title.toLowerCase().match(/[a-z\d]+/gu) ?? [];
+  const words =
+    maskSecrets(bug.title)
+      .toLowerCase()
+      .match(/[a-z\d]+/gu) ?? [];
   const title = words.join('-').slice(0, maxTitleLength).replace(/-$/u, '');
   const named = [nameSystem(scope.system), scope.settings, formatFileIdentity(bug)];
   const suffix = hash('sha256', JSON.stringify(named)).slice(0, 6);

@@ -3,7 +3,6 @@ import type { HistoryEvent } from '../../../core/history/event.ts';
 import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Plan } from '../../../core/run/run.ts';
-import { maskSecrets } from '../../../core/secrets/mask.ts';
 import { type ExecutionListener, executeTest } from '../../../runner/execute.ts';
 import { noSink } from '../../../runner/recorder.ts';
 import type { EventSink, Test } from '../../../runner/test.ts';
@@ -14,6 +13,7 @@ import {
   type RunDirectory,
   historyFile,
   statusSamplesFile,
+  textArtifact,
   writeArtifacts,
 } from '../../../results/run-directory.ts';
 import type { TestRecord } from '../../../results/test-record.ts';
@@ -68,7 +68,7 @@ export async function executeIntoDirectory(
       },
       onLog: (node, log) => writeLog(directory, node, log),
       onServiceLog: (service, log) =>
-        writeArtifacts(directory, [{ path: `services/${service}.log`, content: maskSecrets(log) }]),
+        writeArtifacts(directory, [textArtifact(`services/${service}.log`, log)]),
     });
     if (originMs === undefined || request.world.time !== undefined) return execution;
     // It relates the times in the nodes' logs to the run's clock.
@@ -143,10 +143,8 @@ async function executeInVirtualTime(
     const shift = (log: string): string =>
       originNs === undefined ? log : shiftLabels(log, originNs);
     for (const [node, log] of logs) await listener.onLog?.(node, shift(log));
-    if (clientLog !== undefined) {
-      const content = maskSecrets(shift(clientLog));
-      await writeArtifacts(directory, [{ path: 'client.log', content }]);
-    }
+    if (clientLog !== undefined)
+      await writeArtifacts(directory, [textArtifact('client.log', shift(clientLog))]);
   }
 }
 
@@ -159,5 +157,5 @@ function recordSample(statusSamples: Journal<StatusSample>, statusSample: Status
 }
 
 function writeLog(directory: RunDirectory, node: NodeId, log: string): Promise<void> {
-  return writeArtifacts(directory, [{ path: `nodes/${node}/node.log`, content: maskSecrets(log) }]);
+  return writeArtifacts(directory, [textArtifact(`nodes/${node}/node.log`, log)]);
 }

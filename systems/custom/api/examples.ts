@@ -4,7 +4,7 @@ import type { Field, Leaf, Shape } from '../../../core/api/description.ts';
 import { containsPath } from '../../../core/host/contains-path.ts';
 import { readTextFile } from '../../../core/host/text-file.ts';
 import { type Json, type JsonObject, isObject, tryParseJson } from '../../../core/json.ts';
-import { discoverInHeaders } from '../../../core/secrets/discover.ts';
+import { discoverEvidentSecrets, discoverInHeaders } from '../../../core/secrets/discover.ts';
 import { isSecretHeader, isSecretName } from '../../../core/secrets/positions.ts';
 import { type Example, findTarget, parseHttpFile } from './http-file.ts';
 import {
@@ -32,9 +32,12 @@ interface Context {
 }
 
 const sentMethods = ['GET', 'QUERY', 'PUT', 'POST', 'PATCH', 'DELETE'];
+const uuid = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi;
 /** A number or a UUID as a segment of a path. A number at the beginning, or after `api`, is a version. */
-const literalIdentifier =
-  /(?<=^[^?]+\/)(?<!\/api\/)(?:\d+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(?=[/?]|$)/gi;
+const literalIdentifier = new RegExp(
+  String.raw`(?<=^[^?]+/)(?<!/api/)(?:\d+|${uuid.source})(?=[/?]|$)`,
+  'gi',
+);
 /** The text that stands for a placeholder outside quotes in JSON. */
 const barePlaceholder = /^\{\{([\w.~*-]+)\}\}$/;
 const anyName: Leaf = { kind: 'leaf', type: 'name' };
@@ -47,7 +50,7 @@ export function readExamples(file: string, directories: readonly string[]): Http
   const counts = new Map<string, number>();
   const readings = context.examples.map((example): Reading => {
     const { line, method, url } = example;
-    const target = findTarget(url);
+    const target = readTarget(url, context.variables);
     const route = target === undefined ? `the request in line ${line}` : `${method} ${target}`;
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
@@ -62,10 +65,10 @@ function toOperation(example: Example, name: string, context: Context): HttpOper
   const { variables } = context;
   if (problem !== undefined) throw new Error(problem);
   if (!sentMethods.includes(method)) throw new UnsupportedRequest(`dtest sends no ${method}`);
-  const target = findTarget(url);
+  const target = readTarget(url, variables);
   if (target === undefined) throw new Error('expected a URL, or a path that begins with /');
   const { headers, openHeaders } = readHeaders(example, variables);
-  const text = readBody(example, context);
+  const text = hideInBody(readBody(example, context), variables);
   const { json, numbers } = parseBody(text);
   // An identifier from the author's database names nothing here.
   const literals: Record<string, string> = {};
@@ -120,6 +123,18 @@ function toOperation(example: Example, name: string, context: Context): HttpOper
   };
 }
 
+/** Returns the path and the query of a URL, with marks for their secrets. */
+function readTarget(url: string, variables: Variables): string | undefined {
+  discoverEvidentSecrets(url);
+  const target = findTarget(url);
+  return target === undefined ? undefined : variables.hide(target, literalIdentifier);
+}
+
+function hideInBody(body: string, variables: Variables): string {
+  const decode = (written: string): string => toText(tryParseJson(`"${written}"`) ?? written);
+  return variables.hide(body, uuid, parseBody(body).json === undefined ? String : decode);
+}
+
 function listPlaceholders(text: string): string[] {
   return [...text.matchAll(placeholder)].map(([, name = '']) => name);
 }
@@ -128,7 +143,7 @@ function listPlaceholders(text: string): string[] {
 function findSourceCollection(name: string, { examples, variables }: Context): string | undefined {
   const source = variables.sources.get(name);
   const { url } = examples.find(({ label }) => label !== undefined && label === source) ?? {};
-  const { path } = describeRoute('', findTarget(url ?? '') ?? '');
+  const { path } = describeRoute('', readTarget(url ?? '', variables) ?? '');
   return path.findLast((segment) => !segment.includes('{}'));
 }
 

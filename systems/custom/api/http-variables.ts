@@ -1,10 +1,13 @@
-// The variables of a `.http` file. One without a value becomes a `{placeholder}`, and a secret one a `<mark>`.
+// The variables of a `.http` file. One without a value becomes a `{placeholder}`, and a secret one a `<mark>`,
+// as does a secret that is written into a request.
 import type { Leaf } from '../../../core/api/description.ts';
 import { discoverSecrets } from '../../../core/secrets/discover.ts';
+import { findEvidentSecrets } from '../../../core/secrets/evident.ts';
+import { listGeneratedParts } from '../../../core/secrets/generated.ts';
 import { addSecret, maskSecrets } from '../../../core/secrets/mask.ts';
 import { discoverOutsideValue } from '../../../core/secrets/origins.ts';
 import { isSecretName } from '../../../core/secrets/positions.ts';
-import { encodeComponent } from './http-operation.ts';
+import { encodeComponent, placeholder } from './http-operation.ts';
 import { formatted } from './schema-shapes.ts';
 
 interface Definition {
@@ -39,9 +42,11 @@ export class Variables {
   readonly #definitions: readonly Definition[];
   readonly #values = new Map<Definition, string>();
   readonly #secrets = new Map<string, string>();
+  readonly #source: string;
 
   /** Takes the lines of a file without its scripts. */
   constructor(lines: readonly string[]) {
+    this.#source = lines.join('\n');
     this.#definitions = lines.flatMap((each, at) => {
       const [, name, text = ''] = variableDefinition.exec(each.trim()) ?? [];
       return name === undefined ? [] : { line: at + 1, name, text };
@@ -60,6 +65,44 @@ export class Variables {
       const value = this.#evaluate(definition);
       return name === expression ? value : this.#encode(value);
     });
+  }
+
+  /**
+   * Replaces the secrets that are written into a part of a request with marks. A generated value may
+   * be a key, unless `identifiers` matches it. `spell` turns a secret into the value that its mark stands for.
+   */
+  hide(text: string, identifiers: RegExp, spell: (written: string) => string = String): string {
+    const spared = new Set(text.match(identifiers));
+    const generatedValues = listGeneratedParts(text.replaceAll(/(?<=^|\/)(?=\/?\w)/g, ' '))
+      .filter((value) => !spared.values().some((each) => each.includes(value)))
+      .map((value) => ({ value, start: text.indexOf(value) }));
+    let hidden = text;
+    for (const { value, start } of findEvidentSecrets(text).toReversed()) {
+      if (value.search(placeholder) >= 0 || !hidden.startsWith(value, start)) continue;
+      const mark = this.#markLiteral(text, start, spell(value));
+      hidden = hidden.slice(0, start) + mark + hidden.slice(start + value.length);
+    }
+    for (const { value, start } of generatedValues)
+      hidden = hidden.replaceAll(value, () => this.#markLiteral(text, start, value));
+    return hidden;
+  }
+
+  /** The mark is named after the field or the parameter before the value. */
+  #markLiteral(text: string, start: number, value: string): string {
+    const [, name = 'secret'] =
+      /([\w.-]+)\W+$/.exec(text.slice(Math.max(0, start - 50), start)) ?? [];
+    discoverSecrets({ secret: value });
+    return (
+      this.#secrets.entries().find(([, each]) => each === value)?.[0] ?? this.#mark(name, value)
+    );
+  }
+
+  /** A body in XML may have a tag with the same name. */
+  #mark(name: string, value: string): string {
+    const isTaken = this.#secrets.has(`<${name}>`) || this.#source.includes(`<${name}>`);
+    const mark = `<${name}${isTaken ? this.#secrets.size : ''}>`;
+    this.#secrets.set(mark, value);
+    return mark;
   }
 
   /** Replaces the marks of secrets with their values, for a request that is about to be sent. */
@@ -124,8 +167,6 @@ export class Variables {
     discoverSecrets({ [name]: value });
     if (!discoverOutsideValue(value) && !(isSecretName(name) && maskSecrets(value) !== value))
       return value;
-    const mark = `<${name}${secrets.has(`<${name}>`) ? secrets.size : ''}>`;
-    secrets.set(mark, value);
-    return mark;
+    return this.#mark(name, value);
   }
 }

@@ -392,6 +392,25 @@ it('sends the secret variables of examples, and keeps them out of names and argu
   expect(maskSecrets('o"pen!')).toBe('***');
 });
 
+it.for([
+  ['POST /a?key=Ab3De6Fg9Hi2Kl5&size=20 {}', 'POST /a?key=<key>&size=20'],
+  ['POST /hooks/Ab3De6Fg9Hi2Kl5/send {}', 'POST /hooks/<hooks>/send'],
+  ['POST /a?token=Ab3%2Fc {"password": "Ab3\\"c"}', 'POST /a?token=<token>'],
+  ['POST /a {"login":{"code":"Ab3De6Fg9Hi2Kl5"}}', 'POST /a'],
+  ['POST /a\nContent-Type: text/xml\n\n<password>Ab3c</password>', 'POST /a'],
+] as const)(
+  'sends the secrets of %j, and keeps them out of names and arguments',
+  async ([text, name]) => {
+    onTestFinished(forgetSecrets);
+    const [operation] = (await load({ 'api.http': text })).operations;
+    expect(operation?.name).toBe(name);
+    expect(JSON.stringify(operation?.shape)).not.toContain('Ab3');
+    const sent = text.replace(/\n.*\n\n/, ' ').replace('": "', '":"');
+    expect(await generate({ 'api.http': text })).toContain(sent);
+    expect(maskSecrets(sent)).not.toContain('Ab3');
+  },
+);
+
 it('an example replaces the most specific operation with its route, and joins its group', async () => {
   const post = (tag: string) => ({ post: { tags: [tag] }, get: {} });
   const paths = { '/{kind}/{id}': post('any'), '/zones/{id}': post('dns'), '/zones': post('dns') };

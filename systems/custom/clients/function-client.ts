@@ -1,6 +1,6 @@
 import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { Client } from '../../../core/system/system.ts';
-import { maskExternalText } from '../../../core/secrets/mask.ts';
+import { maskSecrets } from '../../../core/secrets/mask.ts';
 import { describeClientError } from '../../../core/history/client-errors.ts';
 import type { Json } from '../../../core/json.ts';
 import { type ClientFunctions, bindFunctions, findOwnFunction } from './client-functions.ts';
@@ -161,7 +161,7 @@ function handleError(
 function describeError(error: unknown): string {
   const isDeclared = isDefiniteFailure(error) || isDataLoss(error);
   const own = isDeclared ? undefined : describeClientError(error);
-  return maskExternalText(own ?? formatError(error));
+  return maskSecrets(own ?? formatError(error));
 }
 
 const closeMs = 2000;

@@ -1,5 +1,5 @@
 import { type Address, formatAddress } from '../../../core/cluster/cluster.ts';
-import { maskExternalText } from '../../../core/secrets/mask.ts';
+import { maskSecrets } from '../../../core/secrets/mask.ts';
 import { type Exchange, sendRequest } from './http-exchange.ts';
 import { toAddress } from '../nodes.ts';
 import type { Peer } from '../peer.ts';
@@ -84,7 +84,7 @@ export async function followRedirects(
       if (isRetrieval || staysInCluster)
         return stop('the target is not a known name or address of a node');
       const { body = '' } = request;
-      if (maskExternalText(body) !== body) {
+      if (maskSecrets(body) !== body) {
         return stop('the request body has credentials, and the target is not a node');
       }
       // Any custom header may be a credential. Once dropped, they are not sent again.

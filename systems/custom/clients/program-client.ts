@@ -1,6 +1,6 @@
 import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { Client } from '../../../core/system/system.ts';
-import { maskExternalText } from '../../../core/secrets/mask.ts';
+import { maskSecrets } from '../../../core/secrets/mask.ts';
 import type { ClientOptions } from './client-options.ts';
 import { createDeadline, createOperationDeadline } from '../deadline.ts';
 import { type Subprocess, type Reply, spawnProcess, startSubprocess } from './subprocess.ts';
@@ -78,7 +78,7 @@ export function createProgramPool(client: ProgramClient, directory: string): Pro
       else subprocess.end();
       const hint = opened.kind === 'late' ? '; does it flush its output after each line?' : '';
       throw new Error(
-        `${command.join(' ')} did not open a client: ${maskExternalText(describeFailure(opened))}${hint}`,
+        `${command.join(' ')} did not open a client: ${maskSecrets(describeFailure(opened))}${hint}`,
       );
     }
     const release = (): void =>

@@ -15,6 +15,8 @@ export interface ComposeContents {
   readonly services: readonly Service[];
   /** What dtest does differently from Compose, one sentence each. */
   readonly warnings: readonly string[];
+  /** The paths of the files of `secrets`. */
+  readonly secretFiles: readonly string[];
 }
 
 /** A service of a Compose file. */
@@ -71,6 +73,7 @@ export function readCompose(
     name: model.name,
     services,
     warnings: [...warnings, ...warnOfOverride(paths), ...listWarnings(project)],
+    secretFiles: Object.values(model.secrets).flatMap((each) => each?.file ?? []),
   };
 }
 

@@ -12,6 +12,10 @@ export interface ComposeProject {
   readonly nodes: ReadonlyMap<string, ComposeNode>;
   readonly companions: readonly Companion[];
   readonly warnings: readonly string[];
+  /** The paths of the Compose files. */
+  readonly files: readonly string[];
+  /** The paths of the files of its `secrets`. */
+  readonly secretFiles: readonly string[];
 }
 
 /** One replica of a service that is listed in `nodes`. */
@@ -25,7 +29,7 @@ interface ComposeNode extends Companion {
 /** Reads the Compose files of a system definition, whose paths are relative to `directory`. */
 export function loadComposeProject(compose: ComposeNodes, directory: string): ComposeProject {
   const paths = [compose.file].flat().map((file) => resolve(directory, file));
-  const { name: project, services, warnings } = readCompose(paths, compose.nodes);
+  const { name: project, services, warnings, secretFiles } = readCompose(paths, compose.nodes);
   const { ports = {} } = compose;
   for (const [name, port] of Object.entries(ports)) {
     if (compose.nodes.includes(name) && Number.isInteger(port) && port > 0 && port < 65_536)
@@ -57,6 +61,8 @@ export function loadComposeProject(compose: ComposeNodes, directory: string): Co
       .filter((service) => !chosen.includes(service))
       .flatMap((service) => listReplicas(service, project)),
     warnings: [...warnings, ...warnOfSharedVolumes(nodes)],
+    files: paths,
+    secretFiles,
   };
 }
 

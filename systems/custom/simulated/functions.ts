@@ -6,7 +6,7 @@ import { readTextFile } from '../../../core/host/text-file.ts';
 import type { Json } from '../../../core/json.ts';
 import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
 import type { VirtualNetwork } from '../../../core/simulation/virtual-network.ts';
-import { maskExternalText } from '../../../core/secrets/mask.ts';
+import { maskSecrets } from '../../../core/secrets/mask.ts';
 import type { SourceFile } from '../../../core/system/system.ts';
 import type { ClientFunctions } from '../clients/client-functions.ts';
 import { createDeadline } from '../deadline.ts';
@@ -75,7 +75,7 @@ export class SimulatedFunctions {
       await runGuarded(deadline.signal, load, { network }).result;
     } catch (error) {
       throw new UnsupportedUse(
-        `expected ${this.#path} to load in the simulator too, where its functions run, but: ${maskExternalText(formatError(error))}; move that work into \`setup\`, or use --world local`,
+        `expected ${this.#path} to load in the simulator too, where its functions run, but: ${maskSecrets(formatError(error))}; move that work into \`setup\`, or use --world local`,
       );
     }
     this.#channels.set(network, channel);

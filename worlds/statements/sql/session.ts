@@ -1,4 +1,4 @@
-import { mask, maskExternalText } from '../../../core/secrets/mask.ts';
+import { mask, maskSecrets } from '../../../core/secrets/mask.ts';
 import { type TransactionState, everything } from '../../../core/system/statement.ts';
 import type { ReplyDescription, ReplySummary, RequestDescription } from '../codec.ts';
 import { formatText, maxLabelLength, maxValues, toLine } from '../text.ts';
@@ -65,7 +65,7 @@ export class SqlSession {
     const query = queries.find(({ sql }) => sql.commands.includes(main));
     const committed = commands.some(isCommit) ? this.#uncommitted : [];
     // Masking the whole text would take the placeholder in `token = $1` for a secret.
-    const texts = queries.map(({ sql }) => sql.pieces.map(maskExternalText).join(''));
+    const texts = queries.map(({ sql }) => sql.pieces.map(maskSecrets).join(''));
     return {
       text: toLine(texts.join('; ')),
       shape: formatText(queries.map(({ sql }) => sql.shape).join('; ')),

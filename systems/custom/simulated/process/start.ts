@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { maskExternalText } from '../../../../core/secrets/mask.ts';
+import { maskSecrets } from '../../../../core/secrets/mask.ts';
 import { UnsupportedUse } from '../../../../core/simulation/unsupported-use.ts';
 import type { VirtualNetwork } from '../../../../core/simulation/virtual-network.ts';
 import { createLineReader } from '../../clients/line-reader.ts';
@@ -43,7 +43,7 @@ export function startNodeProcess(
       output: (bytes, fd) => readers[fd](bytes),
       exit(code) {
         const problem = `expected the simulated process that ${purpose} to keep running, but it exited with code ${code}`;
-        network.abort(new UnsupportedUse(maskExternalText([problem, ...lastLines].join('\n'))));
+        network.abort(new UnsupportedUse(maskSecrets([problem, ...lastLines].join('\n'))));
       },
     },
   );
