@@ -12,6 +12,7 @@ import {
   fullDisk,
   isolate,
   kill,
+  leaders,
   outage,
   read,
   report,
@@ -69,13 +70,13 @@ describe('a stale read on another node', () => {
     ['that was down', 'restarted n2 at 0.9 by kill', stale, fault('kill', ['n2'], 0.9, 2)],
     [
       'after the writer was cut off',
-      'failed-over n1 at 0.9 by partition',
+      'source-disrupted n1 at 0.9 by partition',
       stale,
       isolate('n1', 0.9, 5),
     ],
     [
       'after the writer was paused',
-      'failed-over n1 at 1.1 by pause',
+      'source-disrupted n1 at 1.1 by pause',
       stale,
       fault('pause', ['n1'], 1.1, 5),
     ],
@@ -118,6 +119,20 @@ describe('a stale read on another node', () => {
       fault('custom', ['n2'], 3, 3.5),
     ],
     ['after a hook on a third node', 'unlinked of 1', stale, fault('custom', ['n3'], 3, 3.5)],
+  ]);
+});
+
+describe('a stale read after the writer was cut off', () => {
+  const stale = [...writes, ...read(4, 'n2', 54), ...isolate('n1', 0.9, 5)];
+  const failedOver = 'failed-over n1 at 0.9 by partition';
+  const disrupted = 'source-disrupted n1 at 0.9 by partition';
+  defineLinkCases([
+    ['and replaced', failedOver, stale, leaders([0, 'n1'], [2, 'n2'])],
+    ['and replaced as the read ends', failedOver, stale, leaders([0, 'n1'], [4.004, 'n2'])],
+    ['and replaced after the read', disrupted, stale, leaders([0, 'n1'], [4.5, 'n2'])],
+    ['and elected again', disrupted, stale, leaders([0, 'n1'], [2, 'n1'])],
+    ['as a follower', disrupted, stale, leaders([0, 'n3'], [2, 'n2'])],
+    ['after it had replaced another leader', disrupted, stale, leaders([0, 'n3'], [0.2, 'n1'])],
   ]);
 });
 

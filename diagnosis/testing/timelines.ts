@@ -73,6 +73,17 @@ export function ambush(
   return formatFault('ambush', from, to, { targets: [], seen });
 }
 
+/** The status samples of a run. In each, one node leads and the others follow. */
+export function leaders(...samples: (readonly [second: number, leader: string])[]): Lines {
+  const statusSamples = samples.map(([second, leader], term) => ({
+    timeNs: second * 1e9,
+    statuses: Object.fromEntries(
+      ['n1', 'n2', 'n3'].map((id) => [id, { role: id === leader ? 'leader' : 'follower', term }]),
+    ),
+  }));
+  return [`# records ${JSON.stringify({ statusSamples })}`];
+}
+
 export const start = (second: number, node = 'n1'): Lines =>
   event(second, node, 'start', 'started');
 export const exit = (second: number, code = 1): Lines =>
@@ -130,7 +141,8 @@ export const outage = (node = 'n1'): Lines =>
   report(30, node, { kind: 'outage', cause: 'no write succeeded' });
 
 export async function explain(parts: readonly Lines[]): Promise<Cause[]> {
-  const lines = parts.flat().toSorted((one, other) => parseFloat(one) - parseFloat(other));
+  const getSecond = (text: string): number => (text.startsWith('#') ? -1 : parseFloat(text));
+  const lines = parts.flat().toSorted((one, other) => getSecond(one) - getSecond(other));
   return findCauses(await readRecords(`${lines.join('\n')}\n`))!;
 }
 

@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { append: 118, read: 144 }, nodes: { n1: 132, n2: 51, n3: 79 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; append (owed); read (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4201.54, ok: 230, fail: 0, info: 13, unclear: 13, p99: 832, loadMs: 4000
+load       durationMs: 4201.54, loadMs: 4000, ok: 230, fail: 0, info: 13, unclear: 13, p99: 832
 witness    checker: 'linearizable', anomaly: 'lost write', key: '2', atNs: 1416136488
            background: #38 n3 append 21 is ok
            background: #48 n2 append 26 is ok

@@ -10,7 +10,7 @@ exercised  failovers: 1, failoverEvidence: 'leader-reports', restarts: 2, expect
 tried      partition; kill; open-accounts (owed); read-accounts (owed); transfer (owed)
 not tried  isolating the leader: no partition cut it off
 not tried  power loss: a kill keeps unsynced writes; --nemesis power finds a missing fsync
-load       durationMs: 5980.34, ok: 175, fail: 62, info: 6, unreachable: 55, timeout: 6, disconnected: 3, unclear: 4, p99: 654.85, withTimeouts: { p50: 10.85, p90: 82.5, p99: 2000.75, p999: 2000.75, max: 2000.75, mean: 94.37, lowerBoundFrom: 2000 }, loadMs: 4000
+load       durationMs: 5980.34, loadMs: 4000, ok: 175, fail: 62, info: 6, unreachable: 55, timeout: 6, disconnected: 3, unclear: 4, p99: 654.85, withTimeouts: { p50: 10.85, p90: 82.5, p99: 2000.75, p999: 2000.75, max: 2000.75, mean: 94.37, lowerBoundFrom: 2000 }
 witness    checker: 'bank', anomaly: 'wrongTotal', key: null, atNs: 196300376
            named: #12 n2 transfer {from: 3, to: 2, amount: 9} is info
            suspect: #14 n3 transfer {from: 1, to: 4, amount: 1} is info

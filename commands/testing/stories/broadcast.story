@@ -6,7 +6,7 @@ finding    kind: 'anomaly', cause: 'set-full: lost', status: 'violation'
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { broadcast: 121, read: 228 }, nodes: { n1: 117, n2: 116, n3: 116 }, idleNodes: []
 tried      broadcast (owed); read (owed)
 not tried  faults: none were injected
-load       durationMs: 3973.51, ok: 229, fail: 0, info: 0, p99: 33.79, loadMs: 3973.51
+load       durationMs: 3973.51, loadMs: 3973.51, ok: 229, fail: 0, info: 0, p99: 33.79
 witness    checker: 'set-full', anomaly: 'lost write', key: null, atNs: 23874511240
            named: #255 n3 broadcast 71 is ok
            cause: #276 n1 read → [… 68 more, 68, 69, 70, 72, 73, 75, 76, 77] is ok (the first of the reads that miss 71)

@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { 'add-and-get': 118, read: 210 }, nodes: { n1: 154, n2: 73, n3: 101 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; add-and-get (owed); read (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4201.54, ok: 230, fail: 0, info: 13, unclear: 13, p99: 832, loadMs: 4000
+load       durationMs: 4201.54, loadMs: 4000, ok: 230, fail: 0, info: 13, unclear: 13, p99: 832
 witness    checker: 'linearizable', anomaly: 'not linearizable', key: '2', atNs: 1416136488
            suspect: #75 n2 add-and-get 1 → unknown is info
            suspect: #79 n2 add-and-get 1 → unknown is info

@@ -11,7 +11,7 @@ exercised  failovers: 0, restarts: 1, expectedExits: 0, operations: { get: 94, l
 tried      kill; membership; get (owed); lookup (owed); put (owed)
 not tried  partition: not among the faults that ran
 not tried  power loss: a kill keeps unsynced writes; --nemesis power finds a missing fsync
-load       durationMs: 4613.53, ok: 62, fail: 13, info: 7, unreachable: 9, timeout: 10, disconnected: 1, p99: 3322.9, withTimeouts: { p50: 316.42, p90: 2957.31, p99: 3322.9, p999: 3322.9, max: 3322.9, mean: 1007.9, lowerBoundFrom: 2000 }, loadMs: 4000
+load       durationMs: 4613.53, loadMs: 4000, ok: 62, fail: 13, info: 7, unreachable: 9, timeout: 10, disconnected: 1, p99: 3322.9, withTimeouts: { p50: 316.42, p90: 2957.31, p99: 3322.9, p999: 3322.9, max: 3322.9, mean: 1007.9, lowerBoundFrom: 2000 }
 witness    checker: 'dht', anomaly: 'different', key: '0', atNs: 8028740090
            cause: #92 n6 put 50 is ok
            suspect: #134 n3 get → 50 is ok (the first result with 50)

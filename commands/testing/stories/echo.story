@@ -6,7 +6,7 @@ finding    kind: 'anomaly', cause: 'echo: changed', status: 'violation'
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { echo: 229 }, nodes: { n1: 77, n2: 76, n3: 76 }, idleNodes: []
 tried      echo (owed)
 not tried  faults: none were injected
-load       durationMs: 3973.51, ok: 229, fail: 0, info: 0, p99: 33.79, loadMs: 3973.51
+load       durationMs: 3973.51, loadMs: 3973.51, ok: 229, fail: 0, info: 0, p99: 33.79
 witness    checker: 'echo', anomaly: 'changed', key: null, atNs: 2035048301
            context: #247 n2 echo "Please echo 761289" is ok
            culprit: #250 n3 echo "Please echo 409941" → "something else" is ok

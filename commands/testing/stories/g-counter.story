@@ -6,7 +6,7 @@ finding    kind: 'anomaly', cause: 'counter-bounds: outside', status: 'violation
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { add: 117, read: 228 }, nodes: { n1: 115, n2: 115, n3: 115 }, idleNodes: []
 tried      add (owed); read (owed)
 not tried  faults: none were injected
-load       durationMs: 4008.99, ok: 225, fail: 0, info: 0, p99: 30.78, loadMs: 4000
+load       durationMs: 4008.99, loadMs: 4000, ok: 225, fail: 0, info: 0, p99: 30.78
 witness    checker: 'counter-bounds', anomaly: 'outside', key: null, atNs: 23909987212
            context: #446 n3 add 1 is ok
            context: #680 n3 read → 45 is ok

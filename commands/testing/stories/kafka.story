@@ -6,7 +6,7 @@ finding    kind: 'anomaly', cause: 'kafka: changed', status: 'violation'
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { commit_offsets: 8, list_committed_offsets: 10, poll: 189, send: 138 }, nodes: { n1: 115, n2: 115, n3: 115 }, idleNodes: []
 tried      commit_offsets (owed); list_committed_offsets (owed); poll (owed); send (owed)
 not tried  faults: none were injected
-load       durationMs: 4014.78, ok: 243, fail: 0, info: 0, p99: 32.54, loadMs: 4000
+load       durationMs: 4014.78, loadMs: 4000, ok: 243, fail: 0, info: 0, p99: 32.54
 witness    checker: 'kafka', anomaly: 'changed', key: '3', atNs: 2061661206
            context: #246 n2 send 125 → 14 is ok
            culprit: #256 n3 send 129 → 0 is ok

@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 1, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { cas: 18, delete: 31, read: 172, write: 48 }, nodes: { n1: 85, n2: 93, n3: 91 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; cas (owed); delete (owed); read (owed); write (owed)
 not tried  restart: no node was restarted
-load       durationMs: 5916, ok: 199, fail: 27, info: 8, mismatch: 27, timeout: 2, unclear: 6, p99: 900.1, withTimeouts: { p50: 2.19, p90: 120.32, p99: 909.31, p999: 2000, max: 2000, mean: 66.19, lowerBoundFrom: 2000 }, loadMs: 4000
+load       durationMs: 5916, loadMs: 4000, ok: 199, fail: 27, info: 8, mismatch: 27, timeout: 2, unclear: 6, p99: 900.1, withTimeouts: { p50: 2.19, p90: 120.32, p99: 909.31, p999: 2000, max: 2000, mean: 66.19, lowerBoundFrom: 2000 }
 witness    checker: 'linearizable', anomaly: 'stale read', key: '1', atNs: 471492530
            cause: #0 n1 write 1 is ok
            suspect: #20 n1 read → 1 is ok (the first result with 1)
@@ -24,6 +24,6 @@ link       kind: 'fault', relation: 'cut-off', node: 'n1', atNs: 2511000000, fau
 violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '5', id: '0.2', signature: 'linearizable kv', atNs: 2731174390, node: 'n1'
 link       kind: 'unlinked', faults: 3
 violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '14', id: '0.3', signature: 'linearizable kv', atNs: 3482978472, node: 'n2'
-link       kind: 'fault', relation: 'failed-over', node: 'n1', atNs: 3452000000, fault: { faultId: 3, name: 'partition', variant: 'majority' }
+link       kind: 'fault', relation: 'source-disrupted', node: 'n1', atNs: 3452000000, fault: { faultId: 3, name: 'partition', variant: 'majority' }
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read, or another wrong result', isApproximate: true, faultClasses: [], symptom: { failure: 'linearizable kv', anomaly: 'stale read', link: 'no-fault' }, consequences: [ 'linearizable kv' ], atNs: 471492530

@@ -6,7 +6,7 @@ finding    kind: 'anomaly', cause: 'scans: missing', status: 'violation'
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { 'put-entry': 93, scan: 132, 'txn-with-deletes': 38 }, nodes: { n1: 88, n2: 88, n3: 87 }, idleNodes: []
 tried      put-entry (owed); scan (owed); txn-with-deletes (owed)
 not tried  faults: none were injected
-load       durationMs: 3956.78, ok: 233, fail: 0, info: 0, p99: 31.84, loadMs: 3956.78
+load       durationMs: 3956.78, loadMs: 3956.78, ok: 233, fail: 0, info: 0, p99: 31.84
 witness    checker: 'scans', anomaly: 'missing', key: '1', atNs: 2000206668
            named: #120 n2 put-entry ["a", 248] is ok
            culprit: #237 n3 scan {first: "a", last: "f"} → [] is ok

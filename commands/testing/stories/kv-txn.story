@@ -6,7 +6,7 @@ finding    kind: 'anomaly', cause: 'scans: missing', status: 'violation'
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { 'read-entries': 146, 'txn-with-deletes': 111 }, nodes: { n1: 86, n2: 86, n3: 85 }, idleNodes: []
 tried      read-entries (owed); txn-with-deletes (owed)
 not tried  faults: none were injected
-load       durationMs: 4015.02, ok: 227, fail: 0, info: 0, p99: 31.26, loadMs: 4000
+load       durationMs: 4015.02, loadMs: 4000, ok: 227, fail: 0, info: 0, p99: 31.26
 witness    checker: 'scans', anomaly: 'missing', key: '3', atNs: 2139661177
            named: #37 n2 txn-with-deletes [["r", "a", null], ["w", "a", 81], ["d", "abb", null]] is ok
            named: #60 n1 txn-with-deletes [["d", "abb", null], ["d", "abb", null], ["w", "abb", 126]] is ok

@@ -8,7 +8,7 @@ finding    kind: 'anomaly', cause: 'leader-election: split brain: nodes claimed 
 exercised  failovers: 0, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { leader: 248 }, nodes: { n1: 83, n2: 83, n3: 82 }, idleNodes: []
 tried      leader (owed); the comparison of terms
 not tried  faults: none were injected
-load       durationMs: 3980.75, ok: 245, fail: 0, info: 0, p99: 0, loadMs: 3980.75
+load       durationMs: 3980.75, loadMs: 3980.75, ok: 245, fail: 0, info: 0, p99: 0
 witness    checker: 'leader-election', anomaly: 'sameTerm', key: null, atNs: 33980751556
            named: #490 n1 leader → [{term: 1}] is ok
            culprit: #492 n3 leader → [{term: 1}] is ok

@@ -1,4 +1,4 @@
-invalid: process 9 got the lock of key 2 at 4.593 s, but process 8 had held it since 3.151 s (two holders: 3, tokens out of order: 1)
+invalid: process 9 got the lock of key 2 at 4.593 s, but process 8 had held it since 3.151 s, and renewed it at 3.846 s (two holders: 3, tokens out of order: 1)
 part       lock is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: acquire, guarded-write, release, renew-lease succeeded after the last fault
@@ -9,12 +9,13 @@ exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expect
 tried      partition; partition:isolate-leader; acquire (owed); guarded-write (owed); renew-lease (owed)
 not tried  restart: no node was restarted
 not tried  release (owed): it never succeeded; most common error: CASFAIL the value is not the expected one
-load       durationMs: 4169.48, ok: 44, fail: 133, info: 4, mismatch: 133, unclear: 4, p99: 1225.61, loadMs: 4000
+load       durationMs: 4169.48, loadMs: 4000, ok: 44, fail: 133, info: 4, mismatch: 133, unclear: 4, p99: 1225.61
 witness    checker: 'lock', anomaly: 'twoHolders', key: '2', atNs: 4592685385
            named: #305 n3 acquire {leaseMs: 1000} → 4 is ok
+           cause: #362 n3 renew-lease {token: 5, leaseMs: 1000} → 6 is ok
            culprit: #421 n1 acquire {leaseMs: 1000} → 5 is ok
            fault 2: during
-           fault 3: between
+           fault 3: during
 symptom    signature: 'lock: twoHolders', anomaly: 'twoHolders', key: '2', node: 'n1', role: null, faultIds: [ 2, 3 ], uncertain: 0, suspects: 0
 focus      atNs: 4592685385, node: 'n1', key: '2', values: []
 violation  kind: 'anomaly', checker: 'lock', anomaly: 'twoHolders', key: '2', id: '0.0', signature: 'lock: twoHolders', atNs: 4592685385, firstAtNs: 1351821765, node: 'n1'

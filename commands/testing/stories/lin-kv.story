@@ -6,7 +6,7 @@ finding    kind: 'anomaly', cause: 'linearizable cas-register', atNs: 2002297942
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { cas: 35, read: 136, write: 78 }, nodes: { n1: 85, n2: 83, n3: 81 }, idleNodes: []
 tried      cas (owed); read (owed); write (owed)
 not tried  faults: none were injected
-load       durationMs: 4017.97, ok: 219, fail: 15, info: 0, mismatch: 15, p99: 37.73, loadMs: 4000
+load       durationMs: 4017.97, loadMs: 4000, ok: 219, fail: 15, info: 0, mismatch: 15, p99: 37.73
 witness    checker: 'linearizable', anomaly: 'not linearizable', key: '2', atNs: 2002297942
            named: #243 n3 write 123 is ok
            culprit: #250 n3 read → null is ok (cannot be linearized)

@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { acquire: 34, 'guarded-write': 36, release: 26 }, nodes: { n1: 59, n2: 14, n3: 23 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; acquire (owed); guarded-write (owed); release (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4192.03, ok: 88, fail: 128, info: 5, mismatch: 128, unclear: 5, p99: 853.13, loadMs: 4000
+load       durationMs: 4192.03, loadMs: 4000, ok: 88, fail: 128, info: 5, mismatch: 128, unclear: 5, p99: 853.13
 witness    checker: 'lock', anomaly: 'twoHolders', key: '0', atNs: 2061833219
            suspect: #180 n3 release 2 is info
            named: #195 n2 acquire {leaseMs: 1000} → 3 is ok
@@ -23,5 +23,7 @@ violation  kind: 'anomaly', checker: 'lock', anomaly: 'twoHolders', key: '0', id
 link       kind: 'fault', relation: 'cut-off', node: 'n2', atNs: 1445000000, fault: { faultId: 1, name: 'partition', variant: 'isolate-leader' }
 violation  kind: 'anomaly', checker: 'lock', anomaly: 'twoHolders', key: '1', id: '0.2', signature: 'lock: twoHolders', atNs: 3368026789, node: 'n2'
 link       kind: 'unlinked', faults: 3
+violation  kind: 'anomaly', checker: 'lock', anomaly: 'twoHolders', key: '1', id: '0.3', signature: 'lock: twoHolders', atNs: 3380050545, node: 'n2'
+link       kind: 'fault', relation: 'source-disrupted', node: 'n3', atNs: 2511000000, fault: { faultId: 2, name: 'partition', variant: 'isolate-leader' }
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'twoHolders, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'lock: twoHolders', anomaly: 'twoHolders', link: 'failed-over' }, consequences: [ 'lock: twoHolders' ], atNs: 2061833219

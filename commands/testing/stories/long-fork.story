@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { txn: 284 }, nodes: { n1: 122, n2: 63, n3: 99 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; txn (owed)
 not tried  restart: no node was restarted
-load       durationMs: 5443.76, ok: 208, fail: 9, info: 12, timeout: 1, unclear: 20, p99: 568.83, withTimeouts: { p50: 1.49, p90: 3.11, p99: 581.12, p999: 2000, max: 2000, mean: 24.79, lowerBoundFrom: 2000 }, loadMs: 4000
+load       durationMs: 5443.76, loadMs: 4000, ok: 208, fail: 9, info: 12, timeout: 1, unclear: 20, p99: 568.83, withTimeouts: { p50: 1.49, p90: 3.11, p99: 581.12, p999: 2000, max: 2000, mean: 24.79, lowerBoundFrom: 2000 }
 witness    checker: 'long-fork', anomaly: 'forks', key: null, atNs: 7716309119
            cause: #152 n1 txn [["w", 40, 1]] is ok
            cause: #154 n1 txn [["w", 41, 1]] is ok

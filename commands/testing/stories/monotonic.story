@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { generate: 238 }, nodes: { n1: 117, n2: 41, n3: 80 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; generate (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4152.58, ok: 229, fail: 0, info: 16, unclear: 16, p99: 882.17, loadMs: 4000
+load       durationMs: 4152.58, loadMs: 4000, ok: 229, fail: 0, info: 16, unclear: 16, p99: 882.17
 witness    checker: 'monotonic', anomaly: 'inRealTime', key: null, atNs: 1419432453
            named: #168 n1 generate → 79 is ok
            culprit: #172 n3 generate → 25 is ok

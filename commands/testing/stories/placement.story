@@ -9,7 +9,7 @@ exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { locate: 53
 tried      membership; locate (owed)
 not tried  restart: no node was restarted
 not tried  partition: not among the faults that ran
-load       durationMs: 3954.71, ok: 229, fail: 0, info: 0, p99: 2.71, loadMs: 3954.71
+load       durationMs: 3954.71, loadMs: 3954.71, ok: 229, fail: 0, info: 0, p99: 2.71
 witness    checker: 'placement', anomaly: 'moved', key: null, atNs: null
            fault 1: before
            fault 2: before

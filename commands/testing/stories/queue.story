@@ -6,7 +6,7 @@ finding    kind: 'anomaly', cause: 'total-queue: lost', status: 'violation'
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { dequeue: 276, enqueue: 119 }, nodes: { n1: 138, n2: 137, n3: 120 }, idleNodes: []
 tried      dequeue (owed); enqueue (owed)
 not tried  faults: none were injected
-load       durationMs: 4018.43, ok: 225, fail: 0, info: 0, p99: 32.62, loadMs: 4000
+load       durationMs: 4018.43, loadMs: 4000, ok: 225, fail: 0, info: 0, p99: 32.62
 witness    checker: 'total-queue', anomaly: 'lost or stuck', key: '4', atNs: 4118427354
            named: #322 n3 enqueue 87 is ok
            culprit: #476 n3 dequeue → null is ok

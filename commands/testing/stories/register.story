@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 1, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { cas: 28, read: 182, write: 68 }, nodes: { n1: 86, n2: 97, n3: 95 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; cas (owed); read (owed); write (owed)
 not tried  restart: no node was restarted
-load       durationMs: 5916, ok: 200, fail: 26, info: 8, mismatch: 26, timeout: 2, unclear: 6, p99: 909.31, withTimeouts: { p50: 2.15, p90: 128.77, p99: 1027.58, p999: 2000, max: 2000, mean: 70.52, lowerBoundFrom: 2000 }, loadMs: 4000
+load       durationMs: 5916, loadMs: 4000, ok: 200, fail: 26, info: 8, mismatch: 26, timeout: 2, unclear: 6, p99: 909.31, withTimeouts: { p50: 2.15, p90: 128.77, p99: 1027.58, p999: 2000, max: 2000, mean: 70.52, lowerBoundFrom: 2000 }
 witness    checker: 'linearizable', anomaly: 'stale read', key: '1', atNs: 471492530
            cause: #0 n1 write 1 is ok
            suspect: #20 n1 read → 1 is ok (the first result with 1)

@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { read: 396, write: 118 }, nodes: { n1: 216, n2: 135, n3: 163 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; read (owed); write (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4201.54, ok: 230, fail: 0, info: 13, unclear: 13, p99: 832, loadMs: 4000
+load       durationMs: 4201.54, loadMs: 4000, ok: 230, fail: 0, info: 13, unclear: 13, p99: 832
 witness    checker: 'linearizable', anomaly: 'lost write', key: '5', atNs: 124219491615
            suspect: #75 n2 write 39 is info
            suspect: #79 n2 write 42 is info

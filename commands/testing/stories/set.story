@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { add: 118, read: 144 }, nodes: { n1: 132, n2: 51, n3: 79 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; add (owed); read (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4201.54, ok: 230, fail: 0, info: 13, unclear: 13, p99: 832, loadMs: 4000
+load       durationMs: 4201.54, loadMs: 4000, ok: 230, fail: 0, info: 13, unclear: 13, p99: 832
 witness    checker: 'set-full', anomaly: 'lost write', key: '4', atNs: 11464355138
            named: #70 n1 add 36 is ok
            cause: #329 n3 read → [7, 23, 25, 27, 95, 136, 163] is ok (the first of the reads that miss 36)

@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { txn: 225 }, nodes: { n1: 107, n2: 49, n3: 69 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; txn (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4152.53, ok: 209, fail: 2, info: 14, unclear: 16, p99: 845.82, loadMs: 4000
+load       durationMs: 4152.53, loadMs: 4000, ok: 209, fail: 2, info: 14, unclear: 16, p99: 845.82
 witness    checker: 'list-append', anomaly: 'incompatible-order', key: null, atNs: 4152528869
            cause: #71 n1 txn [["append", 2, 14], ["r", 0, [… 1 more, 2, 3, 4, 5, 6, 7, 8, 9]], ["r", 2, [… 6 more, 7, 8, 9, 10, 11, 12, 13, 14]]] is ok
            culprit: #74 n1 txn [["r", 2, [… 6 more, 7, 8, 9, 10, 11, 12, 13, 14]]] is ok

@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { txn: 291 }, nodes: { n1: 129, n2: 71, n3: 91 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; txn (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4152.53, ok: 209, fail: 2, info: 14, unclear: 16, p99: 845.82, loadMs: 4000
+load       durationMs: 4152.53, loadMs: 4000, ok: 209, fail: 2, info: 14, unclear: 16, p99: 845.82
 witness    checker: 'rw-register', anomaly: 'G-single-process', key: null, atNs: 4163323870
            culprit: #173 n2 T2 (read 3 9, read 4 23, write 9 1, write 4 24) is ok (must precede T3 (wr): T2 wrote 24 to 4, and T3 read it)
            culprit: #177 n2 T3 (read 4 24, write 2 30, write 3 26, read 3 26) is ok (must precede T4 (process): process 14 did T3 before T4)

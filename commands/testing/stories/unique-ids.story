@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { generate: 230 }, nodes: { n1: 113, n2: 38, n3: 79 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; generate (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4152.58, ok: 229, fail: 0, info: 16, unclear: 16, p99: 882.17, loadMs: 4000
+load       durationMs: 4152.58, loadMs: 4000, ok: 229, fail: 0, info: 16, unclear: 16, p99: 882.17
 witness    checker: 'unique-ids', anomaly: 'duplicate', key: null, atNs: 1419432453
            named: #51 n1 generate → 25 is ok
            suspect: #58 n2 generate is info

@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { change: 127, watch: 154 }, nodes: { n1: 153, n2: 52, n3: 76 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; change (owed); watch (owed)
 not tried  restart: no node was restarted
-load       durationMs: 5521.75, ok: 231, fail: 0, info: 12, timeout: 1, unclear: 11, p99: 679.93, withTimeouts: { p50: 1.47, p90: 3.23, p99: 750.08, p999: 2001, max: 2001, mean: 42.34, lowerBoundFrom: 2001 }, loadMs: 4000
+load       durationMs: 5521.75, loadMs: 4000, ok: 231, fail: 0, info: 12, timeout: 1, unclear: 11, p99: 679.93, withTimeouts: { p50: 1.47, p90: 3.23, p99: 750.08, p999: 2001, max: 2001, mean: 42.34, lowerBoundFrom: 2001 }
 witness    checker: 'watch', anomaly: 'lost', key: '0', atNs: 3138308489
            named: #172 n1 change 89 is ok
            suspect: #211 n1 change 105 is info

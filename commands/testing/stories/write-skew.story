@@ -8,7 +8,7 @@ fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { 
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { txn: 298 }, nodes: { n1: 127, n2: 69, n3: 102 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; txn (owed)
 not tried  restart: no node was restarted
-load       durationMs: 4153.07, ok: 210, fail: 0, info: 20, unclear: 20, p99: 596.99, loadMs: 4000
+load       durationMs: 4153.07, loadMs: 4000, ok: 210, fail: 0, info: 20, unclear: 20, p99: 596.99
 witness    checker: 'rw-register', anomaly: 'G2-item', key: null, atNs: 1383398134
            cause: #112 n1 txn [["r", 58, null], ["r", 59, null], ["r", 27, 1], ["w", 58, 1]] is ok
            culprit: #170 n1 T1 (read 84 null, read 85 null, read 58 1, write 84 1) is ok (must precede T2 (rw): T1 read 85 as null, before T2 wrote 1)
