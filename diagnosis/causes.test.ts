@@ -21,9 +21,9 @@ async function findBug(fields: object) {
     atNs: 5e9,
     ...fields,
   } as RunFinding;
-  const judged = { ...records.results, findings: [...(records.results.findings ?? []), finding] };
+  const judged = { ...records.results, findings: [...records.results.findings, finding] };
   const causes = findCauses({ ...records, results: judged })!;
-  return listBugsAndDoubts({ reason: '', ...judged, valid: 'invalid', causes }).at(-1)!;
+  return listBugsAndDoubts({ ...judged, valid: 'invalid', causes }).at(-1)!;
 }
 
 const detected = { kind: 'logged-failure', report: { kind: 'data race' } };

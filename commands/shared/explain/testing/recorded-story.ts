@@ -75,7 +75,7 @@ export async function readRecords(text: string) {
 /** Returns the headline, the story, the causes, the debugger's stop and the stored diagnosis. A comment `# cause {…}` adds to the first cause. */
 export async function tellRecordedStory(text: string): Promise<string> {
   const records = await readRecords(text);
-  const { reason = '' } = records.results;
+  const { reason } = records.results;
   const [, added = '{}'] = /^# cause (.*)$/mu.exec(text) ?? [];
   const causes = (findCauses(records) ?? []).map((cause, at) =>
     at === 0 ? { ...cause, ...(JSON.parse(added) as Partial<Cause>) } : cause,
@@ -90,7 +90,7 @@ export async function tellRecordedStory(text: string): Promise<string> {
     ...causes.flatMap(({ calls = [] }) => calls.map((call) => `call   ${describeCauseCall(call)}`)),
     ...(moment === undefined ? [] : [`debug  ${moment}`]),
     '',
-    ...listDiagnosis({ ...run.results, valid: 'invalid', reason, exposure }),
+    ...listDiagnosis({ ...run.results, valid: 'invalid', exposure }),
   ];
   return `${lines.join('\n')}\n`;
 }
