@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { type RunOptions, UsageError, replay, run } from '../../index.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 
@@ -61,10 +62,11 @@ describe('a Maelstrom program', () => {
     });
   });
 
-  it('that exits by itself is invalid, with its last log lines', async () => {
-    const { valid, reason } = await runProgram('echo', 'ending');
+  it('that exits by itself has one bug, with its last log lines', async () => {
+    const { valid, reason, run: saved } = await runProgram('echo', 'ending');
     expect(valid).toBe('invalid');
     expect(reason).toMatch(/^node crash: n\d exited with code 1.*the tenth request/s);
+    expect(listBugs(saved.results).map(({ cause }) => cause?.violation.kind)).toEqual(['crash']);
   });
 
   it.each([

@@ -34,8 +34,8 @@ export interface Lines {
 export interface ExchangeMember {
   /** Resolves with null once it is ready, or with why it never will be, as a clause. */
   readonly ready: Promise<string | null>;
-  /** Unregisters the process. `how` describes its exit if dtest did not kill it. */
-  leave(how?: string): void;
+  /** Unregisters the process. Its world records how it ended, as for any other node. */
+  leave(): void;
 }
 
 /** A node that is reached through an exchange. */

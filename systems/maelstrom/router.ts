@@ -114,15 +114,9 @@ function admit(state: RouterState, id: NodeId, lines: Lines): ExchangeMember {
   };
   return {
     ready: Promise.race([completeHandshakes(), protocolError.promise]),
-    leave(how) {
+    leave() {
       inboxes.leave(name, lines);
       callers.lose(id);
-      if (how === undefined) return;
-      options.onInvariantViolation({
-        invariant: 'stays-up',
-        node: id,
-        summary: `${subject} ${how}`,
-      });
     },
   };
 }

@@ -148,7 +148,7 @@ async function startWithRetries(
     void recordLifetime(child, options, { ...records, logStart, kind });
     const member = child.lines === null ? undefined : exchange?.admit(id, child.lines);
     const logEnd = async (): Promise<string> => lastLines(await readLogEnd(logPath, logStart), 20);
-    if (member !== undefined) void reportExit(activation, child, member, logEnd);
+    if (member !== undefined) void child.ended.then(() => member.leave());
     const end = await waitForStart(child, options, member);
     if (end === 'started') return;
     if (!child.hasExited()) await child.kill();
@@ -197,20 +197,6 @@ async function recordLifetime(
   };
   if (own !== null) record.exit = addLog(own);
   if (afterStop !== null) record.exitAfterStop = addLog(afterStop);
-}
-
-/**
- * Notifies the exchange when a process exits, with the reason if it crashed after it had started.
- */
-async function reportExit(
-  activation: Activation,
-  child: NodeProcess,
-  member: ExchangeMember,
-  logEnd: () => Promise<string>,
-): Promise<void> {
-  const how = await child.ended;
-  if (activation.isKilled || activation.isStarting) member.leave();
-  else member.leave(`${how}; the end of its log: ${(await logEnd()) || '(it printed nothing)'}`);
 }
 
 function assertNotKilled({ isKilled }: Activation, id: NodeId): void {
