@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { isLinux } from '../../core/host/platform.ts';
+import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { type ApiDefinition, defineSystem, replay, run, shrink } from '../../index.ts';
@@ -77,6 +78,14 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
     );
   });
 
+  it('identifies a deadlock by its pair, and lists no outage beside it', async () => {
+    const results = await simulate('deadlock', keepWrites(remove));
+    expect(results.reason).toContain('left a request without an answer');
+    expect(listBugs(results).map(({ identity }) => identity.failure)).toEqual([
+      `api: no answer in a race of ${remove} and ${create}`,
+    ]);
+  });
+
   it('passes a race that `accept` lists, and counts it', async () => {
     const accept = [`[${create}, ${create}] both succeeded`];
     const { valid, verdict } = await simulate('twice', { ...keepWrites(), accept });
@@ -85,7 +94,6 @@ describe.skipIf(whyMachineUnsupported() !== null)('races in the simulator', () =
 
   it.for([
     ['condition', [reset], 'invalid', /\(if-match: <id1>\) with itself let both succeed/],
-    ['deadlock', [remove], 'invalid', /left a request without an answer/],
     ['fails', [remove], 'unknown', /let one fail with status 500/],
     ['deferred', [], 'unknown', /but PUT \S+ goes on working after its answer/],
   ] as const)('judges the race "%s"', async ([bug, writes, valid, reason]) => {

@@ -4,10 +4,13 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ApiScript } from '../../core/api/script.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { expectStory } from '../../core/testing/expect-story.ts';
 import type { Evidence } from '../../core/verdict/evidence.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
+import { identifyCause } from '../../diagnosis/bugs/identity.ts';
+import { findCauses } from '../../diagnosis/causes.ts';
 import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
 import { withScript } from '../../runner/shrink/plan-parts.ts';
 import { counterWrites, createCounters } from '../testing/memory/counters.ts';
@@ -216,6 +219,16 @@ describe('in a race,', () => {
       ['a race whose controls are stopped', 'unknown', lostUpdate, stopsAt(1)],
     ],
     races,
+  );
+
+  it.for(['remove', 'raise'] as const)(
+    'a hang of the request %s is one exact bug, which its pair identifies',
+    async (write) => {
+      const { results } = await runService(createCounters('deadlocks', [write]), races);
+      const failure = `api: no answer in a race of ${counterWrites[write]} with itself`;
+      const causes = findCauses({ history: historyOf([]), results })!;
+      expect(causes.map(identifyCause)).toEqual([{ identity: { failure }, title: failure }]);
+    },
   );
 });
 

@@ -19,7 +19,7 @@ export type CounterBehavior =
   /** The second of two deletions gets status 500. */
   | 'fails'
   | 'crashes'
-  /** Two deletions wait for each other. */
+  /** Two deletions wait for each other. So do two raises, and then every request waits for them. */
   | 'deadlocks'
   /** Without any race, a raise sometimes counts twice. */
   | 'miscounts'
@@ -62,6 +62,7 @@ class Counters implements Program {
   readonly #behavior: CounterBehavior;
   readonly #counters = new Map<string, Counter>();
   #deletions = 0;
+  #raises = 0;
 
   constructor(machine: Machine, behavior: CounterBehavior) {
     this.#machine = machine;
@@ -70,6 +71,7 @@ class Counters implements Program {
 
   async respond({ method, path: [, name = ''], ifMatch }: Request): Promise<ApiAnswer> {
     await this.#machine.pass('lock');
+    if (this.#raises > 1) await Promise.withResolvers().promise;
     const counter = this.#counters.get(name);
     let status: number;
     if (method === 'PUT' && ifMatch === undefined) status = await this.#create(name);
@@ -104,6 +106,12 @@ class Counters implements Program {
   }
 
   async #raise(counter: Counter): Promise<number> {
+    if (this.#has('deadlocks')) {
+      this.#raises++;
+      await this.#machine.pass('stat');
+      if (this.#raises > 1) await Promise.withResolvers().promise;
+      this.#raises--;
+    }
     const { value } = counter;
     if (this.#has('loses-update', 'repairs')) await this.#machine.pass('lock');
     counter.value = value + 1;
