@@ -36,6 +36,8 @@ describe('the common patterns', () => {
     'leader changed, dropping 3 proposals',
     'checking invariants every 10 s',
     'panic button pressed',
+    '==7==WARNING: AddressSanitizer failed to allocate 0x100000000000 bytes',
+    'WARNING: ThreadSanitizer: memory layout is incompatible',
     'verified checksum of snapshot 7',
   ])('ignore %j', (line) => expect(verdictOn([line]).valid).toBe('valid'));
 });

@@ -29,6 +29,15 @@ export interface LogPatternsOptions {
 /** A verdict shows this much of a line. */
 const shownCharacters = 200;
 
+/** The first or last line of a sanitizer's report. Its notes and its warnings about itself only have its name. */
+export const sanitizerReport = /(?:ERROR|SUMMARY): \w+Sanitizer\b/;
+
+/** Only the heading of a report has the process ID. */
+export const raceReport = /WARNING: DATA RACE|WARNING: ThreadSanitizer: .*\(pid=\d+\)/;
+
+/** A shell or a supervisor reports a crash in these words, but any program may also mention them. */
+export const crashWords = /\bSIGSEGV\b|segmentation fault|\bSIGABRT\b/i;
+
 /**
  * Messages that programs log when they detect an internal bug. Each pattern matches a phrase of a
  * runtime or library. The word "error" alone does not count, because healthy nodes log it too.
@@ -39,11 +48,13 @@ export const commonPatterns: readonly LogPattern[] = [
     expression:
       /^panic: |^fatal error: |\bpanicked at\b|\[PANIC\]|\bPANIC:|"level":\s?"(?:d?panic|fatal)"/,
   },
-  { name: 'data race', expression: /WARNING: DATA RACE|WARNING: ThreadSanitizer/ },
+  { name: 'data race', expression: raceReport },
   {
     name: 'memory error',
-    expression:
-      /\bSIGSEGV\b|segmentation fault|\bSIGABRT\b|AddressSanitizer|UndefinedBehaviorSanitizer|double free or corruption/i,
+    expression: new RegExp(
+      `${crashWords.source}|${sanitizerReport.source}|double free or corruption`,
+      'i',
+    ),
   },
   {
     name: 'out of memory',

@@ -18,7 +18,8 @@ export interface ThreadStack {
   readonly frames: readonly StackFrame[];
 }
 
-const goHeader = /^goroutine (\d+) [^[]*\[([^\],]+)/;
+/** The first line of a goroutine's stack. Its labels may follow. */
+export const goHeader = /^goroutine (\d+) [^[]*\[([^\],]+)/;
 const goLocation = /^\s+(.+?:\d+)(?: |$)/;
 
 /** Reads the stack traces of Go, in which each call is followed by an indented line with its location. */

@@ -1,10 +1,12 @@
-// cspell:ignore SEGV ABRT egmentation
 import {
   type LogPattern,
   type NodeLog,
   commonPatterns,
+  crashWords,
   findLogPattern,
   logPatterns,
+  raceReport,
+  sanitizerReport,
 } from '../../checkers/log-patterns.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
 import { historyOf } from '../../core/history/history.ts';
@@ -62,8 +64,20 @@ export interface LogAnalysis {
 }
 
 /** Reports of a runtime or a sanitizer, which a program has no way to handle. */
-export const fatalReport =
-  /WARNING: DATA RACE|Sanitizer|\bSIG(?:SEGV|ABRT)\b|[Ss]egmentation fault|double free|heap out of memory|Out of memory: Killed|\bPANIC\b|"level":\s?"(?:panic|fatal)"|Assertion [`'].*' failed/;
+const fatalReports = [
+  raceReport,
+  sanitizerReport,
+  /double free|heap out of memory|Out of memory: Killed|\bPANIC\b|"level":\s?"(?:panic|fatal)"|Assertion [`'].*' failed/,
+];
+
+function isFatalReport(line: string): boolean {
+  return fatalReports.some((each) => each.test(line));
+}
+
+/** Whether a line that matches a common pattern may report a crash, even if its node stays up. */
+export function mayReportCrash(line: string): boolean {
+  return isFatalReport(line) || crashWords.test(line);
+}
 
 /** Ends a line that matched one of the user's `logViolations` only before it was masked. */
 export const maskedMatchNote = '[dtest] this line matched logViolations before it was masked';
@@ -253,8 +267,9 @@ function sortLines(
       const summary = `${node} logged a ${name} ${where}: ${whole ?? text}`;
       return report(cause, summary, isDefect) ? (whole ?? line) : '';
     }
+    const isMention = name !== undefined && !isRuntimeError && crashWords.test(text);
     if (findExpectedExit(seen, options) === undefined)
-      survived.push({ name: name ?? 'runtime error', line: text, at, where, isDefect });
+      survived.push({ name: name ?? 'runtime error', line: text, at, where, isDefect, isMention });
     return '';
   });
   survived.push(...listSurvivedExceptions(exceptions, { file, crashes, patterns }, options));
@@ -319,5 +334,5 @@ function createUnhandledTest(
 ): (line: string) => boolean {
   if (crashes === undefined || wentDown?.includes(node) === true) return () => true;
   const uncaught = new Set(exceptions.flatMap(({ message, lines: [first] }) => [message, first]));
-  return (line) => fatalReport.test(line) || uncaught.has(normalizeLine(line));
+  return (line) => isFatalReport(line) || uncaught.has(normalizeLine(line));
 }

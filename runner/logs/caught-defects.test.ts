@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { planBundled } from '../../commands/testing/plans.ts';
 import { checkExcerpts } from './analyze.ts';
 
-async function judgeLog(log: string, expectedExits: string[] = []) {
+async function judgeLog(log: string, expectedExits: string[] = [], wentDown: string[] = []) {
   const plan = { ...planBundled({ nemesis: 'none' }), expectedExits };
-  const options = { plan, system: {}, windows: [], crashes: [] } as never;
+  const options = { plan, system: {}, windows: [], crashes: [], wentDown } as never;
   const { verdicts } = await checkExcerpts(new Map([['n1', `started\n${log}\nserving`]]), options);
   return verdicts.flatMap(({ findings = [] }) => findings.map(({ status }) => status));
 }
@@ -31,6 +31,25 @@ it.each([
   `${traceback}KeyError: 'wal'\n\nDuring handling of the above exception, another exception occurred:\n\n${traceback}OSError: [Errno 32] Broken pipe`,
 ])('an error of the environment is none: %s', async (log) => {
   expect(await judgeLog(log)).toEqual([]);
+});
+
+it.each([
+  'handlers installed for SIGSEGV',
+  'worker 7 ended by SIGABRT',
+  'Segmentation fault (core dumped)',
+])('the name of a crash is a doubt while its node stays up: %s', async (log) => {
+  expect(await judgeLog(log)).toEqual(['doubt']);
+  expect(await judgeLog(log, [], ['n1'])).toEqual(['violation']);
+});
+
+it("a sanitizer's error is a violation even without a stack", async () => {
+  expect(await judgeLog('==7==ERROR: AddressSanitizer: stack-overflow')).toEqual(['violation']);
+});
+
+it('a time of day before a runtime error is not the place of undefined behavior', async () => {
+  expect(await judgeLog('2027/01/05 08:36:10: runtime error: index out of range')).toEqual([
+    'doubt',
+  ]);
 });
 
 it('`expectedExits` accepts one', async () => {

@@ -90,7 +90,7 @@ it.each<[status: string, what: string, log: string, code?: number]>([
   ],
   ['violation', 'a distant defect', `${deepJava}\nCaused by: java.lang.NullPointerException`],
   ['doubt', 'an error in a frame', `${java('app.Stop')}\n\tat Errors.EIO(Errors.java:5)`],
-  ['doubt', 'an unknown panic of Rust', rust('insertion index (is 4) should be <= len (is 1)')],
+  ['doubt', 'an unknown panic of Rust', rust('chunk size must be non-zero')],
   ['excused', 'a poisoned lock', `${rust('Input/output error')}\n${rust('PoisonError { .. }')}`],
   ['excused', 'an error after a handled one', missingKey + during + failedSync],
   ['excused', 'a cause in Python', failedSync + because + stopping],

@@ -4,6 +4,7 @@
 //
 // No list of a runtime's errors can be complete. So an end does not count as an answer to a failed call
 // because it is missing here, but because its report names the error of that call.
+import { raceReport, sanitizerReport } from '../../checkers/log-patterns.ts';
 
 /** Linux's numbers. A shell, Docker and the simulator report a signal as its number plus 128. */
 const signalsByCode: ReadonlyMap<number, string> = new Map([
@@ -67,18 +68,34 @@ export function reportsBusError(line: string): boolean {
   return line.startsWith('[signal SIGBUS: ');
 }
 
-/** The reports of sanitizers, shells and the checks of glibc's heap and stack. */
+/** The reports of shells, and of the checks of glibc's heap and stack. */
 const memoryReport =
-  /WARNING: DATA RACE|Sanitizer|\bSIGSEGV\b|[Ss]egmentation fault|double free|^(?:free|malloc|realloc|munmap_chunk)\(\): |^corrupted (?:size|double-linked)|^\*\*\* .* detected \*\*\*/;
+  /\bSIGSEGV\b|[Ss]egmentation fault|double free|^(?:free|malloc|realloc|munmap_chunk)\(\): |^corrupted (?:size|double-linked)|^\*\*\* .* detected \*\*\*/;
 
 /** Whether a single line of a log reports a memory error, a data race or undefined behavior. */
 export function reportsDefect(line: string): boolean {
-  return reportsRuntimeError(line) || memoryReport.test(line);
+  return (
+    reportsRuntimeError(line) ||
+    [raceReport, sanitizerReport, memoryReport].some((each) => each.test(line))
+  );
 }
 
 // `fetch` reports a network error as a TypeError.
 const ofNode = String.raw`TypeError(?!: (?:fetch failed|terminated))|RangeError(?!: Array buffer allocation failed)|ReferenceError`;
 const ofJava = String.raw`java\.(?:lang|util)\.(?:NullPointer|\w*IndexOutOfBounds|ClassCast|Arithmetic|NegativeArraySize|ConcurrentModification|StackOverflow)`;
+/**
+ * Most of Rust's panics name their caller's line, so only their wording tells them from a `panic!` of the
+ * program. Those that name a line of `core` or `alloc` need none, because these libraries do no I/O.
+ * The exception is `function.rs`, through which a program may call its own `unwrap`.
+ */
+const ofRust = [
+  /panicked at \/rustc\/\w+\/library\/(?:core|alloc)\/src\/(?!ops\/function\.rs)/,
+  /index out of bounds|index \(is \d+\) should be|mid > len|is not a char boundary/,
+  /out of range for slice|slice index starts at|does not match destination slice length/,
+  /`Option::unwrap\(\)` on a `None`|already (?:mutably )?borrowed/,
+  /attempt to .*(?:overflow|by zero|divisor of zero)|has overflowed its stack/,
+  /null pointer dereference occurred|misaligned pointer dereference|unsafe precondition\(s\) violated/,
+];
 const ofPython = '(?:Attribute|Type|Index|Key|Name|UnboundLocal|ZeroDivision|Recursion)Error';
 
 /**
@@ -90,7 +107,7 @@ export const runtimeErrors = {
   go: /^\t?panic: (?:runtime error: |interface conversion: |assignment to entry in nil map|(?:close of|send on) \w+ channel|sync: (?:negative )?WaitGroup )|^fatal error: (?!.*(?:out of memory|cannot allocate|newosproc))/,
   node: new RegExp(String.raw`^(?:${ofNode})\b`),
   java: new RegExp(`^(?:Exception in thread "[^"]*"|Caused by:|Suppressed:) ${ofJava}`),
-  rust: /index out of bounds|out of range for slice|slice index starts at|`Option::unwrap\(\)` on a `None`|attempt to .*(?:overflow|by zero|divisor of zero)|already (?:mutably )?borrowed|has overflowed its stack/,
+  rust: new RegExp(ofRust.map(({ source }) => source).join('|')),
   python: new RegExp(String.raw`^${ofPython}\b`),
   cpp: /instance of 'std::(?:out_of_range|length_error|bad_(?:optional_access|variant_access|any_cast|cast|function_call|weak_ptr))'/,
   erlang: /[{(,](?:badarith|badarg|badfun|badarity|undef),/,

@@ -2,6 +2,7 @@
 // Parses the reports of Go's race detector and of the sanitizers of GCC, Clang and Rust.
 import type { StackFrame } from '../../core/simulation/stacks.ts';
 import type { DetectorReport, ReportedAccess } from '../../core/verdict/detector-report.ts';
+import { findSignal } from './defects.ts';
 import { isOwnLine } from './last-words.ts';
 import { maxReportLines, splitLog } from './uncaught-exceptions.ts';
 
@@ -13,8 +14,11 @@ export interface LoggedReport extends DetectorReport {
   readonly indexes: readonly number[];
   /** The index after its last line. */
   readonly end: number;
-  /** The exit code of a process that was told to halt at such a report. */
-  readonly haltCode: number;
+  /**
+   * The exit code of a process that was told to halt at such a report. It is `any` if a process that goes
+   * on shows that in its log, so that a code which the options have chosen is recognized too.
+   */
+  readonly haltCode: number | 'any';
   /** False if the lines end before the report does. */
   readonly isComplete: boolean;
 }
@@ -22,10 +26,18 @@ export interface LoggedReport extends DetectorReport {
 const goHeading = 'WARNING: DATA RACE';
 /** Warnings about the sanitizer itself look alike, but have no stack. */
 const sanitizerHeading = /(?:WARNING|ERROR): (\w+)Sanitizer: (.+)/;
-const undefinedBehavior = /^(\S+:\d+):\d+: runtime error: (.+)/;
+/**
+ * The directories of a path that starts at a root or at a dot. They may have spaces, so the path begins at
+ * the last word that can begin one.
+ */
+const directories = String.raw`(?<!\S)\.{0,2}/(?:(?! \.{0,2}/)[^:])*/`;
+/** Other text may precede it on its line. A time of day is no place, because a file has an extension or a directory. */
+const undefinedBehavior = new RegExp(
+  String.raw`((?:${directories}[^\s/]+|(?<!\S)\S+\.[a-zA-Z][\w+]*):\d+):\d+: runtime error: (.+)`,
+);
 const reportEnd = /^SUMMARY: \w+Sanitizer: |^={18}$/;
 const abortNote = /^==\d+==ABORTING$|^Exiting$/;
-/** The exit code of ThreadSanitizer, which Go's detector is built from. */
+/** The exit code of Go's detector. */
 const raceCode = 66;
 
 /** A report has up to four stacks of 255 calls. Go reaches that, because recovered panics leave their frames. */
@@ -48,7 +60,8 @@ export function detectReport(lines: readonly string[], at: number): LoggedReport
   if (message === undefined && !line.endsWith(goHeading)) return undefined;
   const { accesses, indexes, end } = readBody(lines, at);
   if (accesses.length === 0) return undefined;
-  const haltCode = tool === undefined || tool === 'Thread' ? raceCode : 1;
+  // ThreadSanitizer counts its reports at any exit, but Go only at one with code 0. The others always halt.
+  const haltCode = tool === undefined ? raceCode : 'any';
   // A signal is announced before the heading.
   const before = [at - 2, at - 1].filter((each) => lines[each]?.endsWith(':DEADLYSIGNAL'));
   const kind = nameKind(message ?? 'data race');
@@ -151,8 +164,10 @@ function parseGoFrame(line: string, next: string): StackFrame | undefined {
 }
 
 /** `#1 0x5d9 in main /app/a.c:12:8`, `#1 main /app/a.c:12 (app+0x5d9)`, or either without a file or a name. */
-const nativeFrame =
-  /^\s+#\d+ (?:0x[\da-f]+ +(?:in )?)?(.*?) ?(\S+?:\d+|<null>)?(?::\d+)?(?: ?\((\S+\+0x[\da-f]+)\))?(?: \(BuildId: \w+\))?$/;
+const nativeFrame = new RegExp(
+  String.raw`^\s+#\d+ (?:0x[\da-f]+ +(?:in )?)?(.*?) ?((?:${directories})?\S+?:\d+|<null>)?(?::\d+)?` +
+    String.raw`(?: ?\(([^()]+\+0x[\da-f]+)\))?(?: \(BuildId: \w+\))?$`,
+);
 const runtimePlaces =
   /libsanitizer\/|compiler-rt\/|\/sysdeps\/|\/include\/c\+\+\/|^\/(?:rustc|usr\/include)\/|\blib(?:c|[a-z]+san|stdc\+\+|c\+\+)\.so/;
 
@@ -196,6 +211,8 @@ export function findFatalReport(
   const report = findDetectorReports(lines).at(-1);
   if (report === undefined) return undefined;
   const later = lines.slice(report.end).filter((line) => isOwnLine(line) && !endsReport(line));
-  const hasHalted = later.length === 0 && code === report.haltCode;
+  const isFailure = code !== null && code !== 0 && findSignal({ code }) === undefined;
+  const hasHalted =
+    later.length === 0 && (report.haltCode === 'any' ? isFailure : code === report.haltCode);
   return hasHalted || later.some((line) => abortNote.test(line)) ? report : undefined;
 }

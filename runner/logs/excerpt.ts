@@ -4,7 +4,7 @@ import { isLogText, listExpectedExits } from '../findings/expected-exits.ts';
 import type { Declarations } from '../findings/observation.ts';
 import { parseAssertion, parseGoal } from './assertions.ts';
 import { isProcessNote, removeTimeLabel } from './line-times.ts';
-import { fatalReport, listDeclaredPatterns, maskedMatchNote } from './analyze.ts';
+import { listDeclaredPatterns, maskedMatchNote, mayReportCrash } from './analyze.ts';
 import { detectException, maxReportLines, normalizeLine } from './uncaught-exceptions.ts';
 import { detectReport, endsReport, maxDetectorLines } from './detector-reports.ts';
 
@@ -114,7 +114,7 @@ export class LogExcerpt {
     for (const text of this.#watchedLines) if (line.includes(text)) this.#keep(`bug ${text}`, at);
     const name = findLogPattern(line, commonPatterns)?.name;
     if (name !== undefined && !this.#isExpected(line)) {
-      this.#keep(fatalReport.test(line) ? 'crash' : name, at);
+      this.#keep(mayReportCrash(line) ? 'crash' : name, at);
     }
     this.#scanForReport(normalized, at);
     const exception = detectException(normalized, at);

@@ -16,7 +16,8 @@ const reportsFailure = /\.D?(?:Panic|Fatal)\w*$/;
 /**
  * Names the place at which a Go program panicked, if the report of its crash shows that. The frames of
  * a logger do not count, because all crashes have them. If a dependency panicked, the program's own
- * caller is named too.
+ * caller is named too. A deferred function that panics again is above the frame `panic`, and may guard many bugs,
+ * so the place is below the last such frame.
  */
 export function findThrowingFunction(report: readonly string[]): string | undefined {
   const classify = (name: string, location: string): StackFrame['origin'] => {
@@ -24,7 +25,8 @@ export function findThrowingFunction(report: readonly string[]): string | undefi
     return ofDependency.test(location) ? 'library' : 'own';
   };
   const [stack = []] = parseGoStacks(report, classify)
-    .map(({ frames }) => frames.filter(({ origin }) => origin !== 'runtime'))
+    .map(({ frames }) => frames.slice(frames.findLastIndex(({ name }) => name === 'panic') + 1))
+    .map((frames) => frames.filter(({ origin }) => origin !== 'runtime'))
     .filter((frames) => frames.length > 0);
   const frames = stack.slice(stack.findLastIndex(({ name }) => reportsFailure.test(name)) + 1);
   // A report may be cut short within the logger.

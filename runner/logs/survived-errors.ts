@@ -21,6 +21,8 @@ export interface SurvivedError {
   readonly where: string;
   /** Whether it is a memory fault or a runtime error. */
   readonly isDefect: boolean;
+  /** Whether it only has a word such as SIGSEGV, which may report the crash of a child, or nothing at all. */
+  readonly isMention?: boolean;
 }
 
 export interface SurvivedErrorOptions extends Circumstances {
@@ -44,6 +46,7 @@ export function judgeSurvivedErrors(
     contained = [],
     harmless = [],
   } = Object.groupBy(errors, (error) => {
+    if (error.isMention) return 'contained';
     if (!error.isDefect) return 'harmless';
     return precedesOutage(error, options) ? 'harmful' : 'contained';
   });
@@ -96,17 +99,21 @@ function createFinding(
 }
 
 function createDoubt(
-  { line, at, where }: SurvivedError,
+  { name, line, at, where, isMention }: SurvivedError,
   options: SurvivedErrorOptions,
 ): RunFinding {
   const { node, locate } = options;
   const origin = describeOrigin(locate(at));
   const kind = 'logged-failure';
+  const wording = classifyLogLine(line);
   return {
     kind,
     node,
-    cause: signatures.survivedRuntimeError(classifyLogLine(line)),
-    summary: `${node} survived a runtime error ${where}: ${line}`,
+    // A mention has the signature that it would have if its node had gone down.
+    cause: isMention
+      ? signatures.loggedFailure(name, wording)
+      : signatures.survivedRuntimeError(wording),
+    summary: `${node} ${isMention ? 'stayed up, but mentioned a crash' : 'survived a runtime error'} ${where}: ${line}`,
     ...(Number.isFinite(origin.latestNs) && { atNs: origin.latestNs }),
     ...judgeSurvivedDefect({ kind, node, lines: [line], manner: 'defect', ...origin }, options),
   };

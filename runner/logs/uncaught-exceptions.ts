@@ -1,3 +1,4 @@
+import { goHeader } from '../../core/simulation/stacks.ts';
 import { namesDiskError, runtimeErrors } from './defects.ts';
 import { readTraceback } from './python-tracebacks.ts';
 
@@ -105,10 +106,11 @@ const detectGo: Detector = (lines, at) => {
   const rest = lines.slice(at + 1, at + maxReportLines - maxExcerptLines);
   const messageLines = 1 + rest.findIndex((line) => !line.startsWith('\t'));
   const omitted = Math.max(0, messageLines - maxMessageLines);
-  const end = at + omitted + maxExcerptLines;
-  const report = lines.slice(at, end).toSpliced(maxMessageLines, omitted);
-  const header = report.findIndex((line) => /^goroutine \d+ .*\[.*\]:$/.test(line));
-  if (header < 0 || report[header + 1]?.startsWith('runtime/debug.') === true) return null;
+  const whole = lines.slice(at, at + maxReportLines).toSpliced(maxMessageLines, omitted);
+  const header = whole.slice(0, maxExcerptLines).findIndex((line) => goHeader.test(line));
+  if (header < 0 || whole[header + 1]?.startsWith('runtime/debug.') === true) return null;
+  const handlerLines = countHandlerLines(whole.slice(header + 1));
+  const report = whole.toSpliced(header + 1, handlerLines).slice(0, maxExcerptLines);
   // A deferred function may panic during a panic, and Go then prints both.
   const all = lines.slice(at, at + messageLines);
   const lastAt = Math.max(
@@ -120,9 +122,20 @@ const detectGo: Detector = (lines, at) => {
     messages: all.slice(lastAt),
     interrupted: all.slice(0, lastAt),
     at,
-    span: [at, end],
+    span: [at, at + omitted + handlerLines + maxExcerptLines],
   };
 };
+
+/** Counts the lines of the deferred functions that have panicked again, which could push the first place out of an excerpt. */
+function countHandlerLines(stack: readonly string[]): number {
+  // Each call is followed by its location.
+  const end = stack.findIndex((line, at) => at % 2 === 1 && !line.startsWith('\t'));
+  const frames = end < 0 ? stack : stack.slice(0, end - 1);
+  return Math.max(
+    0,
+    frames.findLastIndex((line) => line.startsWith('panic(')),
+  );
+}
 
 /** Only the JVM's default handler of uncaught exceptions prints this prefix. */
 const detectJava: Detector = (lines, at) => {
