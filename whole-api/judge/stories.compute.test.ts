@@ -209,6 +209,7 @@ describe('in a race,', () => {
       ],
       ['a double creation that may be unfinished', 'unknown', createCounters('defers', [])],
       ['an ignored condition', 'invalid', createCounters('ignores-condition', ['reset'])],
+      ['a double creation on real nodes', 'invalid', createCounters('creates-twice', []), real],
       ['a deadlock', 'invalid', createCounters('deadlocks', ['remove'])],
       ['a crash', 'invalid', createCounters('crashes', ['remove'])],
       ['an error of the server', 'unknown', createCounters('fails', ['remove'])],

@@ -9,6 +9,7 @@ import type {
   StorageCrash,
   StorageWatch,
 } from '../../../core/simulation/programs.ts';
+import type { StackFrame } from '../../../core/simulation/stacks.ts';
 import type { Clock } from '../../../core/time/clock.ts';
 
 export interface Request {
@@ -40,6 +41,23 @@ interface Lifetime {
 
 /** A point takes some time, so that requests which begin together meet there. */
 const pointMs = 1;
+
+const runtimeFrame = { name: 'sync.Lock', location: 'sync/mutex.go:9', origin: 'runtime' } as const;
+
+/** The stack at each point. A lock is in the service's own code, and a call in a program without debug information. */
+const stacks: Readonly<Record<string, readonly StackFrame[]>> = {
+  lock: [
+    runtimeFrame,
+    { name: 'example.com/pool.Take', location: '/mod/pool/pool.go:3', origin: 'library' },
+    { name: 'main.raise', location: '/src/counters/main.go:24', origin: 'own' },
+    { name: 'main.handle', location: '/src/counters/main.go:12', origin: 'own' },
+  ],
+  stat: [
+    runtimeFrame,
+    { name: 'example.com/pool.Take', location: '/mod/pool@v1/pool.go:3', origin: 'library' },
+    { name: 'main.handle', location: '/src/counters/main.go:12', origin: 'library' },
+  ],
+};
 
 export class Machine {
   readonly clock: Clock;
@@ -169,8 +187,7 @@ export class Machine {
     let points = 0;
     this.#onPoint = (point) => {
       if (++points !== hold?.atPoint) return 0;
-      const frame = { name: 'handle', location: `service.c:${points}`, origin: 'own' } as const;
-      hold.onHold({ point, readStack: () => [frame] });
+      hold.onHold({ point, readStack: () => stacks[point] ?? [] });
       return hold.durationMs;
     };
     return { countPoints: () => points, [Symbol.dispose]: () => (this.#onPoint = undefined) };

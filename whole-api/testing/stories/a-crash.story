@@ -8,7 +8,7 @@ not tried  PUT /counters/{name} #2: excluded by `without`
 no answer in a race of DELETE /counters/{name} with itself
   PUT /counters/c
   A: DELETE /counters/c → no answer
-  (meanwhile, with A held before its call of stat in handle (service.c:2))
+  (meanwhile, with A held before its call of stat in main.handle (counters/main.go:12))
   B: DELETE /counters/c → 204
   (A and then B get 204 and 404; B and then A get 204 and 404)
   accept: ['[DELETE /counters/{name}, DELETE /counters/{name}]']
@@ -24,4 +24,6 @@ no answer in a race of DELETE /counters/{name} with itself
   # after B and then A: 204 ""
   wait
   # The first request was held here:
-  #   handle (service.c:2)
+  #   sync.Lock (sync/mutex.go:9)
+  #   pool.Take (pool@v1/pool.go:3)
+  #   main.handle (counters/main.go:12)

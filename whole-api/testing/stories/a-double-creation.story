@@ -8,7 +8,7 @@ not tried  PUT /counters/{name} #2: excluded by `without`
 
 both succeeded in a race of PUT /counters/{name} with itself
   A: PUT /counters/b → 201
-  (meanwhile, with A held before its call of stat in handle (service.c:2))
+  (meanwhile, with A held before its call of stat in main.handle (counters/main.go:12))
   B: PUT /counters/b → 201
   (A and then B get 201 and 409; B and then A get 201 and 409)
   accept: ['[PUT /counters/{name}, PUT /counters/{name}] both succeeded']
@@ -23,4 +23,6 @@ both succeeded in a race of PUT /counters/{name} with itself
   # after B and then A: 201 ""
   wait
   # The first request was held here:
-  #   handle (service.c:2)
+  #   sync.Lock (sync/mutex.go:9)
+  #   pool.Take (pool@v1/pool.go:3)
+  #   main.handle (counters/main.go:12)

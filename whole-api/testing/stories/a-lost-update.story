@@ -8,7 +8,7 @@ not tried  PUT /counters/{name} #2: excluded by `without`
 a race changed value
   PUT /counters/c
   A: POST /counters/c/raise → 200
-  (meanwhile, with A held before a lock in handle (service.c:2))
+  (meanwhile, with A held before a lock in main.raise (counters/main.go:24) ← main.handle (counters/main.go:12))
   B: POST /counters/c/raise → 200
   GET /counters/c, value is 1, but 2 in both orders
   accept: ['[POST /counters/{name}/raise, POST /counters/{name}/raise] changed value']
@@ -28,4 +28,7 @@ a race changed value
   # after A and then B: 200 {"value":2,"isSlow":false}
   # after B and then A: 200 {"value":2,"isSlow":false}
   # The first request was held here:
-  #   handle (service.c:2)
+  #   sync.Lock (sync/mutex.go:9)
+  #   pool.Take (pool/pool.go:3)
+  #   main.raise (counters/main.go:24)
+  #   main.handle (counters/main.go:12)

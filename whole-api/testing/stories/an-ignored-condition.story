@@ -10,7 +10,7 @@ both succeeded in a race of PUT /counters/{name} #2 with itself
   GET /counters/c → <id1>
   GET /counters/c
   A: PUT /counters/c (if-match: <id1>) → 200
-  (meanwhile, with A held before its call of stat in handle (service.c:2))
+  (meanwhile, with A held before its call of stat in main.handle (counters/main.go:12))
   B: PUT /counters/c (if-match: <id1>) → 200
   (A and then B get 200 and 412; B and then A get 200 and 412)
   accept: ['[PUT /counters/{name} #2, PUT /counters/{name} #2] both succeeded']
@@ -28,4 +28,6 @@ both succeeded in a race of PUT /counters/{name} #2 with itself
   # after B and then A: 200 ""
   wait
   # The first request was held here:
-  #   handle (service.c:2)
+  #   sync.Lock (sync/mutex.go:9)
+  #   pool.Take (pool@v1/pool.go:3)
+  #   main.handle (counters/main.go:12)
