@@ -348,34 +348,49 @@ it('every command has a passing and a failing case, here or among the utilities'
   expect(covered.sort()).toEqual(Object.keys(commands).sort());
 });
 
+/** These rows differ from another one only in where something is declared. */
+const variants: readonly Case[] = [
+  'a crash that a configured setting turns on',
+  'a declared log violation',
+  'declared stale reads',
+  'configured stale reads',
+];
+/** The commands that read the result of `run`, and so start no cluster of their own for a row. */
+const readersOfRun: readonly Command[] = ['check', 'report', 'serve'];
+
 describe.each(Object.keys(drivers) as Command[])('dtest %s', (command) => {
   const { abilities, needsFailure } = drivers[command];
   const cases = (Object.entries(rows) as [Case, Row][]).filter(
     ([, { needs }]) => needs === undefined || abilities.includes(needs),
   );
+  const hasEveryRowInGate = command === 'run' || readersOfRun.includes(command);
 
-  if (needsFailure) {
-    it.each(cases)('takes %s for a failure only if the run did', async (name, { expected }) => {
-      const { output } = await getResult(command, name);
-      expect(/expected a (?:failed run|run that failed)/.test(output), output).toBe(
-        expected !== 'invalid',
-      );
-    });
-    return;
+  for (const [name, row] of cases) {
+    const tags = hasEveryRowInGate || !variants.includes(name) ? [] : ['second-tier'];
+    if (needsFailure) {
+      it(`takes ${name} for a failure only if the run did`, { tags }, async () => {
+        const { output } = await getResult(command, name);
+        const isRefused = /expected a (?:failed run|run that failed)/.test(output);
+        expect(isRefused, output).toBe(row.expected !== 'invalid');
+      });
+    } else {
+      it(`judges ${name} as every command does`, { tags }, async () => {
+        expectVerdict(await getResult(command, name), row);
+      });
+    }
   }
-
-  it.each(cases)('judges %s as every command does', async (name, { expected, text }) => {
-    const { exitCode, output, valid, junit } = await getResult(command, name);
-    expect(exitCode === 0 ? 'valid' : 'failed', output).toBe(
-      expected === 'valid' ? 'valid' : 'failed',
-    );
-    if (expected !== 'failed')
-      expect([exitCode, valid ?? expected], output).toEqual([exitCodes[expected], expected]);
-    expect(output).toMatch(text);
-    if (junit !== undefined) expect(/<(?:failure|error) /.test(junit)).toBe(exitCode !== 0);
-    expect(`${output}${junit ?? ''}`).not.toContain(token);
-  });
 });
+
+function expectVerdict({ exitCode, output, valid, junit }: Result, { expected, text }: Row): void {
+  expect(exitCode === 0 ? 'valid' : 'failed', output).toBe(
+    expected === 'valid' ? 'valid' : 'failed',
+  );
+  if (expected !== 'failed')
+    expect([exitCode, valid ?? expected], output).toEqual([exitCodes[expected], expected]);
+  expect(output).toMatch(text);
+  if (junit !== undefined) expect(/<(?:failure|error) /.test(junit)).toBe(exitCode !== 0);
+  expect(`${output}${junit ?? ''}`).not.toContain(token);
+}
 
 it.each<Case>(['a correct service', 'configured stale reads', 'a check that gives up'])(
   'the history of %s keeps its verdict outside its run',

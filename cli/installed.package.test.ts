@@ -409,7 +409,7 @@ function toJsonLines(events: readonly object[]): string {
   return events.map((event) => `${JSON.stringify(event)}\n`).join('');
 }
 
-describe.runIf(isThorough)('in Jest', () => {
+describe.runIf(isThorough)('in Jest', { tags: 'second-tier' }, () => {
   it('a test can run dtest', async () => {
     const directory = await createProject('jest');
     await install(directory, 'jest@30.5.2');
@@ -437,7 +437,7 @@ describe('installed without what is optional', () => {
   });
 });
 
-describe.runIf(isThorough)('with an unsupported Node.js version', () => {
+describe.runIf(isThorough)('with an unsupported Node.js version', { tags: 'second-tier' }, () => {
   const platform = `${process.platform}-${process.arch}`;
 
   it.runIf(platform === 'linux-x64')('the library says so on Node.js 24', async () => {
@@ -467,7 +467,7 @@ describe.runIf(isThorough)('with an unsupported Node.js version', () => {
   );
 });
 
-describe.runIf(isThorough)("installed with Yarn's Plug'n'Play", () => {
+describe.runIf(isThorough)("installed with Yarn's Plug'n'Play", { tags: 'second-tier' }, () => {
   it('dtest runs nodes that sync their logs, and renders its reports', async () => {
     const [tools, directory] = [
       await emptyDirectory('yarn'),

@@ -9,6 +9,7 @@ import type { Outcome } from '../core/history/event.ts';
 import { listKeyGroups } from '../core/history/read-history.ts';
 import type { Json } from '../core/json.ts';
 import { rngOf } from '../core/math/rng.ts';
+import { tries } from '../core/testing/tries.ts';
 import { createPageFile } from '../results/page-file.ts';
 import { type Script, rejected, runScript } from './testing/scripted-cluster.ts';
 
@@ -66,7 +67,7 @@ function createRegisters(seed: number, defect: Defect, after: number): Script {
 }
 
 const firstSeed = Number(process.env.DTEST_PROPERTY_SEED ?? 1);
-const seeds = Array.from({ length: 30 }, (_, at) => firstSeed + at);
+const seeds = Array.from({ length: Math.max(10, tries(30)) }, (_, at) => firstSeed + at);
 
 test.each(seeds)('seed %i has the same results in pages and in groups of keys', async (seed) => {
   const rng = rngOf(seed, 'long run');

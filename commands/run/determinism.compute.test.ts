@@ -50,7 +50,7 @@ describe.each(Object.keys(systems))('%s repeats every event and draw', (system) 
     }
   });
 
-  it(`of ${seeds} other seeds`, async () => {
+  it(`of ${seeds} other seeds`, { tags: 'second-tier' }, async () => {
     for (let seed = seeds + 1; seed <= 2 * seeds; seed++) {
       expectSameRuns(await verifyPlan(planFor(system, seed)), seed);
     }

@@ -163,22 +163,7 @@ export default defineSystem({
     expect(reason).toContain('not linearizable');
   });
 
-  it.each([
-    ['partition', 'term 2'],
-    ['flaky', 'term 1'],
-    ['reset:frequent', 'term 1'],
-    ['kill', '[dtest] killed'],
-    ['stop', 'exited with code 143'],
-    ['pause', '[dtest] resumed'],
-    ['ambush:kill', '[dtest] killed (it '],
-    ['ambush:power', '[dtest] lost power (after the sync of /data/raft.jsonl)'],
-    ['ambush:pause', /paused \(it [^]*its backlog arrives/],
-    ['ambush:isolate', 'its backlog arrives'],
-    ['ambush:stall', / stalls? .*for \d+ ms \(it /],
-    ['corrupt', /\/data\S+ has a flipped bit in byte \d+/],
-    ['wipe', 'its data was wiped'],
-    ['power:after-syncing', 'lost power (it synced'],
-  ])('repeats under %s', async (nemesis, line) => {
+  async function expectRepetition(nemesis: string, line: string | RegExp): Promise<void> {
     const system = { ...raft, cwd: join(root, 'examples/go-raft') };
     const { faults, log } = await simulateTwice({
       system,
@@ -189,17 +174,29 @@ export default defineSystem({
     });
     expect(faults[0]?.effective).toBeGreaterThan(0);
     expect(log).toMatch(line);
-  });
+  }
 
   it.each([
-    ['new-leader', 'isolatedNewLeaders'],
-    ['second-election', 'voterRestarts'],
-    ['bare-majority', 'bareMajorities'],
-    ['late-votes', 'lateVotes'],
-    ['late-acks', 'lateAcks'],
-    ['idle-leader', 'idleLeaders'],
-    ['paused-leader', 'idleLeaders'],
-  ])('repeats under ambush:%s, which causes %s', async (variant, situation) => {
+    ['partition', 'term 2'],
+    ['kill', '[dtest] killed'],
+    ['stop', 'exited with code 143'],
+    ['ambush:power', '[dtest] lost power (after the sync of /data/raft.jsonl)'],
+    ['ambush:pause', /paused \(it [^]*its backlog arrives/],
+    ['ambush:stall', / stalls? .*for \d+ ms \(it /],
+    ['corrupt', /\/data\S+ has a flipped bit in byte \d+/],
+  ])('repeats under %s', expectRepetition);
+
+  it.each([
+    ['flaky', 'term 1'],
+    ['reset:frequent', 'term 1'],
+    ['pause', '[dtest] resumed'],
+    ['ambush:kill', '[dtest] killed (it '],
+    ['ambush:isolate', 'its backlog arrives'],
+    ['wipe', 'its data was wiped'],
+    ['power:after-syncing', 'lost power (it synced'],
+  ])('repeats under %s', { tags: 'second-tier' }, expectRepetition);
+
+  async function expectSituation(variant: string, situation: string): Promise<void> {
     const { faults } = await simulateTwice({
       system: { ...raft, cwd: join(root, 'examples/go-raft') },
       nemesis: JSON.stringify([{ fault: `ambush:${variant}`, at: '500ms', for: '4s' }]),
@@ -207,7 +204,20 @@ export default defineSystem({
       rate: 20,
     });
     expect(faults[0]?.effects[situation]).toBeGreaterThan(0);
-  });
+  }
+
+  it.each([
+    ['new-leader', 'isolatedNewLeaders'],
+    ['late-acks', 'lateAcks'],
+  ])('repeats under ambush:%s, which causes %s', expectSituation);
+
+  it.each([
+    ['second-election', 'voterRestarts'],
+    ['bare-majority', 'bareMajorities'],
+    ['late-votes', 'lateVotes'],
+    ['idle-leader', 'idleLeaders'],
+    ['paused-leader', 'idleLeaders'],
+  ])('repeats under ambush:%s, which causes %s', { tags: 'second-tier' }, expectSituation);
 
   it.each([
     ['clock:jump', 1],

@@ -172,17 +172,21 @@ describe('a history of push and pop', () => {
   it.runIf(isThorough).each([
     ['invalid', 'pop'],
     ['unknown', 'shift'],
-  ] as const)('is %s if a stream fails after its sample', async (valid, take) => {
-    // With one element at a time, a queue and a stack behave alike.
-    const alike = Array.from({ length: sampleSize / 2 }, (_, at) => at % 2 === 0);
-    const telling = take === 'pop' ? [true, true, false, false] : [];
-    const rows = runSteps([...telling, ...alike], take, null).concat([
-      ['push', -1],
-      ['push', -2],
-      ['pop', null, -1],
-    ]);
-    expect((await checkRows(rows, { stream: true })).verdict.valid).toBe(valid);
-  });
+  ] as const)(
+    'is %s if a stream fails after its sample',
+    { tags: 'second-tier' },
+    async (valid, take) => {
+      // With one element at a time, a queue and a stack behave alike.
+      const alike = Array.from({ length: sampleSize / 2 }, (_, at) => at % 2 === 0);
+      const telling = take === 'pop' ? [true, true, false, false] : [];
+      const rows = runSteps([...telling, ...alike], take, null).concat([
+        ['push', -1],
+        ['push', -2],
+        ['pop', null, -1],
+      ]);
+      expect((await checkRows(rows, { stream: true })).verdict.valid).toBe(valid);
+    },
+  );
 
   it.each([false, true])('names the queue if it is invalid as both, stream: %s', async (stream) => {
     const rows = runSteps([true, true, false, false], 'shift', null).concat([['pop', null, 3]]);

@@ -1,4 +1,4 @@
-// Generates docs/reference/api.md. `npm run docs` writes the page through api-reference.test.ts.
+// Generates docs/reference/api.md. `npm run docs` writes the page through api-reference.compute.test.ts.
 // cspell:ignore resultsjson
 import { isDeepStrictEqual } from 'node:util';
 import { checkerOptions } from '../../histories/check/checker-options.ts';

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { expect, it } from 'vitest';
 import { listFaultEvents } from '../../core/history/read-history.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
@@ -62,16 +63,20 @@ it.each([
   // Seed 4 kills the leader, and seed 5 does not.
   ['kill,kill:leader', '5..5', 'unknown'],
   ['kill,kill:leader', '4..5', 'valid'],
-])('a campaign with %s and the seeds %s is %s', async (nemesis, seeds, valid) => {
-  const result = await campaign({
-    ...options,
-    systems: ['raft'],
-    workloads: ['register'],
-    swarm: 'off',
-    nemesisInterval: '5s',
-    nemesis,
-    workers: 1,
-    seeds,
-  });
-  expect(result.valid).toBe(valid);
-});
+])(
+  'a campaign with %s and the seeds %s is %s',
+  { tags: 'second-tier' },
+  async (nemesis, seeds, valid) => {
+    const result = await campaign({
+      ...options,
+      systems: ['raft'],
+      workloads: ['register'],
+      swarm: 'off',
+      nemesisInterval: '5s',
+      nemesis,
+      workers: 1,
+      seeds,
+    });
+    expect(result.valid).toBe(valid);
+  },
+);

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SchemaGenerator } from 'ts-json-schema-generator';

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { expect, it } from 'vitest';
 import type { Plan } from '../../core/run/run.ts';
 import { listFaultWindows } from '../../runner/faults/fault-windows.ts';

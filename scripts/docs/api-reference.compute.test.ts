@@ -1,3 +1,4 @@
+// @module-tag gate
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { expectGenerated } from './testing/expect-generated.ts';

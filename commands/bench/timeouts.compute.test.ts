@@ -1,4 +1,5 @@
 // Timeouts in the figures that decide `run`, `bench` and `compare`.
+// @module-tag gate
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { OpEvent } from '../../core/history/event.ts';
