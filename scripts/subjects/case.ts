@@ -88,10 +88,17 @@ function createCaseArbitrary(seed: number): fc.Arbitrary<Case> {
       signalAtMs,
       timeLimitMs: campaign?.timeLimitMs,
       bugFile: campaign?.bugFile,
-      // The control runs of `api` have other seeds, and must meet the same program.
-      isBugRare:
-        campaign?.isBugRare === true && subject.bug !== undefined && subject.kind !== 'service',
+      isBugRare: campaign?.isBugRare === true && mayHaveRareBug(subject),
     }));
+}
+
+/** The control runs of `api` have other seeds than their run, and a second workload may get the only seed with the bug. */
+function mayHaveRareBug(subject: Subject): boolean {
+  return (
+    subject.bug !== undefined &&
+    subject.kind !== 'service' &&
+    !subject.traits.includes('also-a-store')
+  );
 }
 
 /** Returns the case of a seed. Adding a trait or a bug changes the cases of all seeds. */

@@ -1,5 +1,5 @@
 // The fourth property: every node, fault and key that a summary names agrees with the subject's record.
-import type { Cause, FaultRelation } from '../../core/verdict/cause.ts';
+import type { Cause, FaultLink, FaultRelation } from '../../core/verdict/cause.ts';
 import type { Trial } from './execute.ts';
 import { keyPrefix } from './world/cluster.ts';
 import type { ClusterRecord, NodeEvent } from './world/record.ts';
@@ -111,22 +111,28 @@ function checkLink(
   if (!hasEvents(eventsByFault[fault.name] ?? []) || !hasEvents(eventsByRelation[relation]))
     return `it links the violation to ${node} as ${relation} by ${fault.name}`;
   if (relation !== 'failed-over') return undefined;
-  const untilViolationMs = ((violation.atNs ?? Infinity) - link.atNs) / 1e6;
-  const hasFailedOver = (record: ClusterRecord): boolean =>
-    record.events
-      // A run's clock starts after that of its cluster.
-      .filter(
-        (each) => each.node === node && each.kind !== 'elected' && each.atMs >= link.atNs / 1e6,
-      )
-      .slice(0, 1)
-      .some(({ atMs: faultMs }) =>
-        listElections(record).some(
-          ({ atMs }) => atMs > faultMs && atMs < faultMs + untilViolationMs,
-        ),
-      );
-  return records.some(hasFailedOver)
-    ? undefined
-    : 'it says that another node took over, but none did';
+  const isTrue = records.some((record) => hasFailedOver(record, link, violation.atNs ?? Infinity));
+  return isTrue ? undefined : 'it says that another node took over, but none did';
+}
+
+/**
+ * Whether an election came between a fault and a violation. The record does not know when the run's clock
+ * started, but only that it did so before the first fault, so several events may be the linked one.
+ */
+function hasFailedOver(
+  record: ClusterRecord,
+  { node, atNs }: FaultLink,
+  violationNs: number,
+): boolean {
+  const faults = record.events.filter(({ kind }) => kind !== 'elected');
+  const maxOriginMs = faults[0]?.atMs ?? 0;
+  return faults.some((fault) => {
+    const originMs = fault.atMs - atNs / 1e6;
+    if (fault.node !== node || originMs < 0 || originMs > maxOriginMs) return false;
+    return listElections(record).some(
+      ({ atMs }) => atMs > fault.atMs && atMs < originMs + violationNs / 1e6,
+    );
+  });
 }
 
 /** Without a node, an event of any node counts. */

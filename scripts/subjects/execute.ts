@@ -1,16 +1,17 @@
 // Lets dtest's commands test the subject of a case.
 import { createCampaignOutcome } from '../../cli/campaign/output.ts';
 import { createRunOutcome } from '../../cli/run/output.ts';
+// `index.ts` would load the commands only while a subject has replaced a world, whose traits their options would keep.
 import { campaign } from '../../commands/campaign/campaign.ts';
-import { readResults } from '../../commands/shared/readers/read-results.ts';
-import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { remember } from '../../commands/remember/remember.ts';
 import { run } from '../../commands/run/run.ts';
+import { readResults } from '../../commands/shared/readers/read-results.ts';
 import { readBugFile, writeBugFile } from '../../commands/shared/bugs/bug-file.ts';
 import { Termination } from '../../core/concurrent/termination.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Cause } from '../../core/verdict/cause.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
+import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { reporters } from '../../reports/index.ts';
 import { type Case, toPlainCase } from './case.ts';
 import { createProgram } from './programs/runtime.ts';
@@ -80,7 +81,6 @@ async function meetSubject<Result>(
   command: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result & Pick<Trial, 'records'>> {
   const { signalAtMs = Infinity, timeLimitMs = Infinity, isMachineSlow = false } = given;
-
   const records: ClusterRecord[] = [];
   using commandClock = new CommandClock();
   using _world = installSubject({

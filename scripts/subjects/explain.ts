@@ -1,8 +1,8 @@
 // Shows one case in full, as the first step toward correcting its verdict.
 import { bugs } from './bugs.ts';
 import { type Case, formatCase, toPlainCase } from './case.ts';
-import { findKnownFault } from './known-faults.ts';
-import { type Fault, examineCase } from './properties.ts';
+import { findKnownMistake } from './known-mistakes.ts';
+import { type Mistake, examineCase } from './properties.ts';
 import { traits } from './traits.ts';
 import type { ClusterRecord } from './world/record.ts';
 
@@ -10,7 +10,7 @@ const maxShownDamage = 5;
 
 /** Executes a case, and tells what its subject is, what dtest said and what happened. */
 export async function explainCase(given: Case): Promise<string> {
-  const { trial, rating, faults } = await examineCase(given);
+  const { trial, rating, mistakes } = await examineCase(given);
   const lines = [
     formatCase(given),
     ...given.traits.map((name) => `  ${name}: ${traits[name].summary}`),
@@ -21,12 +21,12 @@ export async function explainCase(given: Case): Promise<string> {
     ...trial.records.flatMap(formatRecord),
     `\nRating: ${rating}`,
   ];
-  for (const fault of faults) {
-    const entry = findKnownFault(given, fault);
+  for (const mistake of mistakes) {
+    const entry = findKnownMistake(given, mistake);
     lines.push(
-      `${fault.kind}: ${fault.detail}`,
+      `${mistake.kind}: ${mistake.detail}`,
       `  ${entry === undefined ? 'It is not on the list.' : `It is known: ${entry.summary}.`}`,
-      `  The simplest case with it: ${formatCase(await simplify(given, fault))}`,
+      `  The simplest case with it: ${formatCase(await simplify(given, mistake))}`,
     );
   }
   return lines.join('\n');
@@ -45,8 +45,8 @@ function formatRecord({ seed, events, damage }: ClusterRecord): string[] {
   ];
 }
 
-/** Removes each trait and circumstance that a kind of fault does not need. */
-async function simplify(given: Case, { kind }: Fault): Promise<Case> {
+/** Removes each trait and circumstance that a kind of mistake does not need. */
+async function simplify(given: Case, { kind }: Mistake): Promise<Case> {
   const needed = toPlainCase(given).traits;
   const steps: readonly ((from: Case) => Case)[] = [
     ...given.traits
@@ -64,8 +64,8 @@ async function simplify(given: Case, { kind }: Fault): Promise<Case> {
   for (const step of steps) {
     const simpler = step(simplest);
     if (formatCase(simpler) === formatCase(simplest)) continue;
-    const { faults } = await examineCase(simpler);
-    if (faults.some((each) => each.kind === kind)) simplest = simpler;
+    const { mistakes } = await examineCase(simpler);
+    if (mistakes.some((each) => each.kind === kind)) simplest = simpler;
   }
   return simplest;
 }

@@ -4,7 +4,7 @@ import { tuneForSimulation } from '../../commands/shared/v8-flags.ts';
 import { readScriptFlags } from '../perf/script-flags.ts';
 import { drawCase, formatCase } from './case.ts';
 import { explainCase } from './explain.ts';
-import { findKnownFault, knownFaults } from './known-faults.ts';
+import { findKnownMistake, knownMistakes } from './known-mistakes.ts';
 import { examineCase } from './properties.ts';
 import { type Rated, formatTable } from './table.ts';
 
@@ -56,20 +56,22 @@ async function examineSeeds(): Promise<Rated[]> {
   return all;
 }
 
-/** Prints how often each known fault occurred, and every other one. Returns whether all were known. */
-function printFaults(all: readonly Rated[]): boolean {
-  const faults = all.flatMap((each) => each.faults.map((fault) => ({ given: each.case, fault })));
-  const byEntry = Map.groupBy(faults, ({ given, fault }) => findKnownFault(given, fault));
+/** Prints how often each known mistake occurred, and every other one. Returns whether all were known. */
+function printMistakes(all: readonly Rated[]): boolean {
+  const mistakes = all.flatMap((each) =>
+    each.mistakes.map((mistake) => ({ given: each.case, mistake })),
+  );
+  const byEntry = Map.groupBy(mistakes, ({ given, mistake }) => findKnownMistake(given, mistake));
   print('\nKnown wrong verdicts, with the number of their subjects:');
-  for (const entry of knownFaults) {
+  for (const entry of knownMistakes) {
     const seeds = [...new Set(byEntry.get(entry)?.map(({ given }) => given.seed))];
     const example = seeds.length === 0 ? '' : `, as in seed ${seeds[0]}`;
     print(`${String(seeds.length).padStart(5)}  ${entry.summary}${example}`);
   }
   const unlisted = byEntry.get(undefined) ?? [];
   if (unlisted.length > 0) print('\nOther wrong verdicts, which --explain SEED shows:');
-  for (const { given, fault } of unlisted)
-    print(`${formatCase(given)}: ${fault.kind}: ${fault.detail}`);
+  for (const { given, mistake } of unlisted)
+    print(`${formatCase(given)}: ${mistake.kind}: ${mistake.detail}`);
   return unlisted.length === 0;
 }
 
@@ -79,5 +81,5 @@ if (flags.explain > 0) {
 } else {
   const all = await examineSeeds();
   print(formatTable(all));
-  process.exitCode = printFaults(all) ? 0 : 1;
+  process.exitCode = printMistakes(all) ? 0 : 1;
 }

@@ -9,7 +9,7 @@ import { executeCase } from './execute.ts';
 import { examineCase } from './properties.ts';
 import { type Kind, kinds } from './traits.ts';
 
-/** dtest gives at best UNKNOWN for these bugs, or passes them as `known-faults.ts` says. */
+/** dtest gives at best UNKNOWN for these bugs, or passes them as `known-mistakes.ts` says. */
 const neverInvalid: readonly BugName[] = [
   'update-always-fails',
   'most-updates-fail',
@@ -22,10 +22,10 @@ function createCase(kind: Kind, bug: BugName | undefined, changes: Partial<Case>
 }
 
 it.each(kinds)('a correct %s is VALID', async (kind) => {
-  const { trial, faults } = await examineCase(createCase(kind, undefined));
+  const { trial, mistakes } = await examineCase(createCase(kind, undefined));
   expect(trial.exitCode, trial.reason).toBe(exitCodes.valid);
   expect(trial.records.flatMap(({ damage }) => damage)).toEqual([]);
-  expect(faults).toEqual([]);
+  expect(mistakes).toEqual([]);
 });
 
 // The bugs of several kinds take turns.

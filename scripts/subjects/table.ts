@@ -5,7 +5,7 @@ import type { Examination, Rating } from './properties.ts';
 import { kinds } from './traits.ts';
 
 /** What the table needs of an examination. */
-export type Rated = Pick<Examination, 'case' | 'rating' | 'faults'>;
+export type Rated = Pick<Examination, 'case' | 'rating' | 'mistakes'>;
 
 /** The shares of right verdicts that dtest aims for. */
 const goals = { correct: 0.95, faulty: 0.9 };
@@ -58,7 +58,7 @@ function createRow(name: string, some: readonly Rated[]): string[] {
   const counts = [
     some.length,
     ...ratings.map((rating) => some.filter((each) => each.rating === rating).length),
-    some.filter(({ faults }) => faults.some(({ kind }) => kind === 'false claim')).length,
+    some.filter(({ mistakes }) => mistakes.some(({ kind }) => kind === 'false claim')).length,
   ];
   return [name, ...counts.map(String)];
 }

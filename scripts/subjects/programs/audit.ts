@@ -66,7 +66,12 @@ export class Audit {
 
   #checkLock({ op, key, args, atMs }: Command, answer: Answer): Breach | undefined {
     const held = this.#grants.get(key);
-    if (op === 'release' && held?.token === args.token) this.#grants.delete(key);
+    if (op === 'release' && held !== undefined && held.token === args.token) {
+      this.#grants.delete(key);
+      // A service may revoke a lock, so this alone proves nothing to a client.
+      const isForgotten = answer.status !== 200 && atMs < held.expiresMs;
+      return isForgotten ? { summary: 'a lock was forgotten', distanceMs: 0 } : undefined;
+    }
     if (op === 'release' || answer.status !== 200) return undefined;
     this.#grants.set(key, { token: answer.value ?? null, expiresMs: atMs + Number(args.leaseMs) });
     if (held === undefined || held.expiresMs <= atMs) return undefined;

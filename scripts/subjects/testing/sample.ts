@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { tries } from '../../../core/testing/tries.ts';
 import { drawCase, formatCase } from '../case.ts';
-import { findKnownFault } from '../known-faults.ts';
+import { findKnownMistake } from '../known-mistakes.ts';
 import { examineCase } from '../properties.ts';
 
 const count = Math.max(200, tries(1000));
@@ -15,8 +15,8 @@ export async function testHalf(half: 0 | 1): Promise<void> {
   for (let seed = first + half; seed < first + count; seed += 2) {
     const given = await drawCase(seed);
     it(`the four properties hold for a ${formatCase(given)}`, async () => {
-      const { faults } = await examineCase(given);
-      const unlisted = faults.filter((fault) => findKnownFault(given, fault) === undefined);
+      const { mistakes } = await examineCase(given);
+      const unlisted = mistakes.filter((mistake) => findKnownMistake(given, mistake) === undefined);
       expect(unlisted, `npm run subjects -- --explain ${seed} shows the case`).toEqual([]);
     });
   }

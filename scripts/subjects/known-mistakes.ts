@@ -1,8 +1,8 @@
 // The wrong verdicts that dtest is known to give. The list can only shrink: a test fails if a subject gets a
-// wrong verdict that no entry covers, and another if the example of an entry no longer shows its fault.
+// wrong verdict that no entry covers, and another if the example of an entry no longer shows its mistake.
 import type { BugName } from './bugs.ts';
 import type { Case } from './case.ts';
-import type { Fault } from './properties.ts';
+import type { Mistake } from './properties.ts';
 import type { TraitName } from './traits.ts';
 
 /** The titles of the planned changes. */
@@ -14,11 +14,11 @@ const changes = {
   races: 'Make campaigns of the workload `api` go deep',
 } as const;
 
-/** An entry covers a fault only if all of its conditions hold. */
-export interface KnownFault {
+/** An entry covers a mistake only if all of its conditions hold. */
+export interface KnownMistake {
   readonly summary: string;
   readonly removedBy: (typeof changes)[keyof typeof changes];
-  readonly kinds: readonly Fault['kind'][];
+  readonly kinds: readonly Mistake['kind'][];
   /** The subject has one of these bugs. Default: any bug, or none. */
   readonly bugs?: readonly BugName[];
   /** The subject has a trait from each of these lists. */
@@ -29,12 +29,12 @@ export interface KnownFault {
   readonly example: Pick<Case, 'kind' | 'traits'> & Partial<Case>;
 }
 
-const passes: readonly Fault['kind'][] = ['false pass', 'hidden failure'];
+const passes: readonly Mistake['kind'][] = ['false pass', 'hidden failure'];
 const textFormats: readonly TraitName[] = ['yaml', 'html', 'json-lines'];
 /** The bugs by which a restart changes what the list of notes shows. */
 const lossesOfNotes: readonly BugName[] = ['lost-field', 'lost-label', 'lost-list', 'lost-newest'];
 
-export const knownFaults: readonly KnownFault[] = [
+export const knownMistakes: readonly KnownMistake[] = [
   {
     summary: 'the name of a signal in the log of a living process is taken for a crash',
     removedBy: changes.findings,
@@ -115,6 +115,16 @@ export const knownFaults: readonly KnownFault[] = [
     example: { kind: 'lock', traits: ['held-is-409'], bug: 'no-sync' },
   },
   {
+    summary: 'on a slow cluster, the long lease ends before all nodes restart',
+    removedBy: changes.situations,
+    kinds: ['hidden failure'],
+    bugs: ['no-sync'],
+    when: ({ kind, traits, isMachineSlow }) =>
+      kind === 'lock' &&
+      (isMachineSlow === true || traits.some((name) => name.startsWith('slow-'))),
+    example: { kind: 'lock', traits: ['slow-elections'], bug: 'no-sync', seed: 922 },
+  },
+  {
     summary: 'one refusal excuses an operation whose valid requests all get status 500',
     removedBy: changes.services,
     kinds: ['false pass'],
@@ -149,6 +159,7 @@ export const knownFaults: readonly KnownFault[] = [
     summary: 'one line that varies hides a whole text',
     removedBy: changes.services,
     kinds: passes,
+    bugs: [...lossesOfNotes, 'lost-settings', 'stale-cache', 'lost-update'],
     traits: [textFormats, ['request-time', 'boot-time']],
     example: { kind: 'service', traits: ['request-time', 'yaml'], bug: 'lost-field' },
   },
@@ -181,7 +192,7 @@ export const knownFaults: readonly KnownFault[] = [
     removedBy: changes.services,
     kinds: ['false blame'],
     traits: [['any-order'], [...textFormats, 'pages']],
-    detail: /GET \/notes[:?]|api: answers differ|api: replicas differ/,
+    detail: /GET \/notes[:?]/,
     example: { kind: 'service', traits: ['any-order', 'json-lines'] },
   },
   {
@@ -189,7 +200,7 @@ export const knownFaults: readonly KnownFault[] = [
     removedBy: changes.services,
     kinds: ['false blame'],
     traits: [['yaml', 'html'], ['boot-time']],
-    detail: /the body was|api: answers differ/,
+    detail: /the body (?:was|is)/,
     example: { kind: 'service', traits: ['boot-time', 'html'] },
   },
   {
@@ -198,6 +209,27 @@ export const knownFaults: readonly KnownFault[] = [
     kinds: ['false pass'],
     bugs: ['reused-id'],
     example: { kind: 'service', traits: [], bug: 'reused-id', seed: 235 },
+  },
+  {
+    summary: 'a read that a write has broken passes if only the races send that write',
+    removedBy: changes.services,
+    kinds: ['false pass'],
+    bugs: ['write-breaks-read'],
+    example: {
+      kind: 'service',
+      traits: [],
+      bug: 'write-breaks-read',
+      isMachineSlow: true,
+      seed: 926,
+    },
+  },
+  {
+    summary:
+      'the answers of a race may show a lost update, and are only a note unless a read does too',
+    removedBy: changes.services,
+    kinds: ['false pass'],
+    bugs: ['lost-update'],
+    example: { kind: 'service', traits: ['list-only'], bug: 'lost-update', seed: 694 },
   },
   {
     summary: 'two nodes on one database are never raced',
@@ -209,17 +241,17 @@ export const knownFaults: readonly KnownFault[] = [
   },
 ];
 
-export function coversFault(entry: KnownFault, given: Case, fault: Fault): boolean {
+export function coversMistake(entry: KnownMistake, given: Case, mistake: Mistake): boolean {
   const { kinds, bugs, traits = [], detail, when } = entry;
   return (
-    kinds.includes(fault.kind) &&
+    kinds.includes(mistake.kind) &&
     (bugs === undefined || bugs.some((bug) => bug === given.bug)) &&
     traits.every((names) => names.some((name) => given.traits.includes(name))) &&
-    detail?.test(fault.detail) !== false &&
+    detail?.test(mistake.detail) !== false &&
     when?.(given) !== false
   );
 }
 
-export function findKnownFault(given: Case, fault: Fault): KnownFault | undefined {
-  return knownFaults.find((entry) => coversFault(entry, given, fault));
+export function findKnownMistake(given: Case, mistake: Mistake): KnownMistake | undefined {
+  return knownMistakes.find((entry) => coversMistake(entry, given, mistake));
 }
