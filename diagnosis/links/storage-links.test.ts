@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   type Case,
+  ambushCall,
   defineLinkCases,
   exit,
   exitAndCrash,
@@ -332,5 +333,30 @@ describe('the call of a cause', () => {
   ])('is %s', async ([, expected, ...parts]) => {
     const [call] = (await explain(parts))[0]?.calls ?? [];
     expect(call === undefined ? 'none' : `${call.role}: ${call.text}`).toContain(expected);
+  });
+});
+
+it.for<[string, string | undefined, second: number, node: string]>([
+  ['at its instant', 'append to /data/log', 2, 'n1'],
+  ['5 ms before it', 'append to /data/log', 1.995, 'n1'],
+  ['earlier', undefined, 1.99, 'n1'],
+  ['later', undefined, 2.001, 'n1'],
+  ['on another node', undefined, 2, 'n2'],
+])('an ambush %s makes the call of a kill %s', async ([, ambushedCall, second, node]) => {
+  const [cause] = await explain([
+    simulated,
+    writes,
+    ambushCall(second, node),
+    kill(2),
+    exitAndCrash(4),
+  ]);
+  const fault = { faultId: 20, name: 'kill', variant: 'one' };
+  expect(cause?.link).toEqual({
+    kind: 'fault',
+    relation: 'restarted',
+    node: 'n1',
+    atNs: 2e9,
+    fault,
+    ambushedCall,
   });
 });

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { readRecords } from '../../commands/shared/explain/testing/recorded-story.ts';
 import type { Cause } from '../../core/verdict/cause.ts';
 import { findCauses } from '../causes.ts';
+import type { Records } from '../scene.ts';
 
 export type Lines = readonly string[];
 export type Case = readonly [subject: string, expected: string, ...parts: Lines[]];
@@ -95,6 +96,8 @@ export const load = (second: number, path: string): Lines =>
 export const file = (second: number, text: string): Lines => event(second, 'n1', 'file', text);
 export const failCall = (second: number, path = '/data/log', node = 'n1'): Lines =>
   event(second, node, 'machine', `injected error: write to ${path} failed with ENOSPC`);
+export const ambushCall = (second: number, node: string): Lines =>
+  event(second, node, 'machine', 'an ambush strikes at the append to /data/log');
 export const fullDisk = (second: number, path?: string): Lines => [
   ...fault('disk', ['n1'], second - 0.1, second + 0.1),
   ...failCall(second, path),
@@ -140,10 +143,14 @@ export const exitAndCrash = (second: number): Lines => [...exit(second), ...cras
 export const outage = (node = 'n1'): Lines =>
   report(30, node, { kind: 'outage', cause: 'no write succeeded' });
 
-export async function explain(parts: readonly Lines[]): Promise<Cause[]> {
+export function readTimeline(parts: readonly Lines[]): Promise<Records> {
   const getSecond = (text: string): number => (text.startsWith('#') ? -1 : parseFloat(text));
   const lines = parts.flat().toSorted((one, other) => getSecond(one) - getSecond(other));
-  return findCauses(await readRecords(`${lines.join('\n')}\n`))!;
+  return readRecords(`${lines.join('\n')}\n`);
+}
+
+export async function explain(parts: readonly Lines[]): Promise<Cause[]> {
+  return findCauses(await readTimeline(parts))!;
 }
 
 /** Returns a text such as `cut-off n2 at 0.9 by partition`. */

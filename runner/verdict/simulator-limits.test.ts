@@ -1,7 +1,13 @@
 import { expect, it } from 'vitest';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { Judgment, RunFinding } from '../../core/verdict/finding.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
+import { reportMissingEvidence } from '../findings/findings.ts';
+import { observeExit } from '../testing/crashes.ts';
 import { emptyExecution } from '../testing/finished-run.ts';
-import { applySimulatorLimits } from './simulator-limits.ts';
+import type { JudgedCrash } from './crashes.ts';
+import { applySimulatorLimits, findAnomalyBeforeGap } from './simulator-limits.ts';
 
 const crash: RunFinding = {
   kind: 'crash',
@@ -24,3 +30,72 @@ it.each([
     expect(limited?.valid).toBe(expected);
   },
 );
+
+/** A process has met a gap, and crashed at 10 s. */
+function createGapCrash(judgment: Judgment, isOutlived = false): JudgedCrash {
+  const { seen, ...observed } = observeExit();
+  return {
+    ...observed,
+    seen: { ...seen, gaps: [{ what: 'a system call', atNs: 9e9, isOutlived }] },
+    judgment,
+  };
+}
+
+const doubt: Judgment = { status: 'doubt', remedy: 'a gap' };
+const validHistory = { checker: 'history', valid: 'valid', summary: '' } as const;
+
+it.each<[string, Validity | undefined, number | undefined, JudgedCrash]>([
+  ['before that crash', undefined, 9e9, createGapCrash(doubt)],
+  ['after it', 'unknown', 11e9, createGapCrash(doubt)],
+  ['at an unknown time', 'unknown', undefined, createGapCrash(doubt)],
+  [
+    'after an excused crash',
+    undefined,
+    11e9,
+    createGapCrash({ status: 'excused', excuse: 'a fault' }),
+  ],
+  ['after a crash whose gap was outlived', undefined, 11e9, createGapCrash(doubt, true)],
+])(
+  'beside a crash after a gap, a violation %s changes the verdict to %s',
+  (_, expected, atNs, gapCrash) => {
+    const execution = { ...emptyExecution, crashes: [gapCrash] };
+    const finding = { ...crash, ...(atNs !== undefined && { atNs }) };
+    expect(
+      applySimulatorLimits({ execution, historyVerdict: validHistory }, [finding])?.valid,
+    ).toBe(expected);
+  },
+);
+
+it.each<[string, number | undefined, anomalyNs: number, isIrrevocable: boolean | undefined]>([
+  ['is complete before that crash', 10e9 - 1, 9e9, true],
+  ['is complete only at that crash', undefined, 10e9, true],
+  ['may still be revoked', undefined, 9e9, false],
+  ['has a checker that cannot tell', undefined, 9e9, undefined],
+])('an anomaly that %s is known by %s', async (_, expected, anomalyNs, isIrrevocable) => {
+  const history = historyOf([
+    { index: 0, timeNs: anomalyNs, process: 0, phase: 'ok', op: 'read', value: 1 },
+  ]);
+  const checker: Checker = {
+    name: 'history',
+    summary: 'every read is wrong',
+    check: (part) => ({
+      ...validHistory,
+      valid: [...part.events()].length > 0 ? 'invalid' : 'valid',
+    }),
+    ...(isIrrevocable !== undefined && { isIrrevocable: () => isIrrevocable }),
+  };
+  const execution = { ...emptyExecution, history, crashes: [createGapCrash(doubt)] };
+  expect(await findAnomalyBeforeGap(execution, checker, {})).toBe(expected);
+});
+
+it('a refusal replaces the missing evidence that it has caused, but no violation', () => {
+  const execution = { ...emptyExecution, facts: { simulatorRefusal: 'no raw sockets' } };
+  const limited = applySimulatorLimits({ execution, historyVerdict: validHistory }, [
+    reportMissingEvidence('no reads'),
+    crash,
+  ]);
+  expect(limited?.findings?.map(({ summary }) => summary)).toEqual([
+    crash.summary,
+    'no raw sockets',
+  ]);
+});

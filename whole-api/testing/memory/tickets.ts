@@ -10,6 +10,10 @@ import type { Service } from './run-service.ts';
 export type TicketBehavior =
   /** A restart clears the field `urgent`. */
   | 'forgets-flag'
+  /** One restart in three does so. */
+  | 'forgets-flag-by-chance'
+  /** The answer to a new ticket says whether the process has started with data. */
+  | 'reports-warmth'
   /** A restart clears the field `title`. */
   | 'forgets-title'
   /** A ticket shows a hash of `urgent` too. */
@@ -81,8 +85,9 @@ class Tickets implements Program {
     const tickets = Object.values(this.#state.tickets);
     this.#hasStartedWithData = tickets.length > 0;
     if (behaviors.has('recounts')) this.#state.issued = tickets.length;
+    const isUnlucky = behaviors.has('forgets-flag-by-chance') && machine.rng.float() < 1 / 3;
     for (const ticket of tickets) {
-      if (behaviors.has('forgets-flag')) ticket.urgent = false;
+      if (behaviors.has('forgets-flag') || isUnlucky) ticket.urgent = false;
       if (behaviors.has('forgets-title')) ticket.title = null;
       if (behaviors.has('renews')) ticket.createdMs = this.#startMs;
     }
@@ -120,7 +125,8 @@ class Tickets implements Program {
     ticket.title = title;
     const number = ++this.#state.issued;
     this.#save();
-    return succeed({ id: ticket.id, number });
+    const warmth = this.#behaviors.has('reports-warmth') && { isWarm: this.#hasStartedWithData };
+    return succeed({ id: ticket.id, number, ...warmth });
   }
 
   #drawTicketId(): Json {
