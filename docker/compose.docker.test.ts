@@ -38,7 +38,7 @@ function start(system: System, overrides: Partial<WorldOptions> = {}): Promise<C
     runId,
     owner: ownerMark(),
     keep: false,
-    nodes: nodeIds(system.traits?.defaultNodes ?? 1),
+    nodes: nodeIds(system.traits.defaultNodes ?? 1),
     system,
     settings: {},
     workDir: project,

@@ -15,8 +15,8 @@ type RunShape = Pick<Plan, 'world' | 'nodes' | 'timeMs'>;
  * that depends on another usually holds a lease there.
  */
 export function findElectingRole({ traits }: System, nodes: number): Role | undefined {
-  if (traits?.hasNoLeader === true) return undefined;
-  return listFailoverRoles({ nodes, roles: traits?.roles }).find(
+  if (traits.hasNoLeader) return undefined;
+  return listFailoverRoles({ nodes, roles: traits.roles }).find(
     (role) => role.nodes.length >= 3 && role.dependsOn.length === 0,
   );
 }

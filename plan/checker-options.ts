@@ -49,7 +49,7 @@ export function listDeclaredOptions(
   { name }: Workload,
   settings: Settings,
 ): DeclaredCheckerOptions {
-  return traits?.checkerOptions?.({ workload: name, settings }) ?? {};
+  return traits.checkerOptions?.({ workload: name, settings }) ?? {};
 }
 
 /**

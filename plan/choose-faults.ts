@@ -218,7 +218,7 @@ function addClaimedFault(
   all: readonly NemesisChoice[],
   { parts, seed }: FaultPlanContext,
 ): readonly NemesisChoice[] {
-  const { mustSurvive = [] } = parts.system.traits ?? {};
+  const { mustSurvive } = parts.system.traits;
   const claimed = all.filter(({ nemesis }) => mustSurvive.includes(nemesis.name));
   const added = seed % 2 === 0 ? undefined : claimed[Math.floor(seed / 2) % claimed.length];
   return added === undefined ? drawn : mergeChoices([...drawn, added]);
@@ -244,7 +244,7 @@ function draftDefaultFaults(
   // A seed's plan depends on the order of the kinds.
   const first = defaultFaults.filter((kind) => kind === 'partition');
   // A pause takes a node away as a kill does, but leaves its memory.
-  const outages = system.traits?.isInMemory === true ? ['kill', 'pause'] : ['kill'];
+  const outages = system.traits.isInMemory ? ['kill', 'pause'] : ['kill'];
   const usual = [...new Set([...first, ...defaultFaults, ...outages])];
   const isByRole = hasFaultsByRole(topology);
   const kinds = isByRole
@@ -258,9 +258,7 @@ function draftDefaultFaults(
     (targets('partition') || targets('kill'));
   // dtest cannot see whether an existing cluster stores its data.
   const restarts =
-    targets('kill') &&
-    worldTraits[context.world].startsNodes &&
-    system.traits?.fullRestart !== false;
+    targets('kill') && worldTraits[context.world].startsNodes && system.traits.fullRestart;
   // Roles have more kinds of faults to get through.
   const intervalMs = isByRole && isTargeted ? context.intervalMs / 2 : context.intervalMs;
   const options = { ...toPlanOptions(kinds, context), intervalMs };
@@ -286,11 +284,11 @@ function createScope(context: FaultPlanContext): NemesisScope {
     known: getNemeses(system),
     world,
     mode,
-    topology: { nodes, roles: system.traits?.roles },
+    topology: { nodes, roles: system.traits.roles },
     databases: system.launch.databases,
     isProtocol: worldTraits[world].hasVirtualTime && system.launch.isUserProgram !== true,
     aims: swarm?.isWide === true,
-    hasNoLeader: system.traits?.hasNoLeader === true,
+    hasNoLeader: system.traits.hasNoLeader,
     ...createLeaderScope(system, world, nodes),
     hasPacketLinks: () =>
       worldTraits[world].namespaceMechanisms !== undefined && usesNamespaces(system),
@@ -300,7 +298,7 @@ function createScope(context: FaultPlanContext): NemesisScope {
       (worldTraits[world].hasVirtualTime ? whySimulatedFaultUnsupported(system, fault) : null) ??
       whyFaultErasesMemory(system, fault),
     usual: workload.defaultFaults,
-    claimed: system.traits?.mustSurvive,
+    claimed: system.traits.mustSurvive,
   };
 }
 
@@ -309,7 +307,7 @@ function toPlanOptions(
   { parts, world, timeMs, intervalMs, seed }: FaultPlanContext,
 ): FaultPlanOptions {
   const isReal = !worldTraits[world].hasVirtualTime;
-  const leaderFirst = isReal && parts.system.traits?.targetsLeaderFirst === true;
+  const leaderFirst = isReal && parts.system.traits.targetsLeaderFirst;
   const actions = parts.system.extensions?.nemeses ?? [];
   return { kinds, timeMs, intervalMs, leaderFirst, isReal, actions, rng: rngOf(seed, 'faults') };
 }

@@ -8,7 +8,7 @@ export function listDeclaredSizes(
   { values }: Workload,
   { traits }: System,
 ): readonly number[] | undefined {
-  const declared = traits?.valueSizes;
+  const declared = traits.valueSizes;
   if (values === undefined || declared?.length === 0) return [];
   if (values === 'registers') return declared;
   return values === 'entries' ? declared?.filter((size) => size > 0) : undefined;
@@ -20,7 +20,7 @@ export function formatValueSizes(
   system: System,
   getWorkload: () => Workload,
 ): string | undefined {
-  const hasSizes = system.traits?.valueSizes !== undefined;
+  const hasSizes = system.traits.valueSizes !== undefined;
   const declared = hasSizes ? (listDeclaredSizes(getWorkload(), system) ?? []) : [];
   const planned = (plan.valueSizes ?? []).join(',');
   return planned === declared.join(',') ? undefined : planned || 'none';

@@ -15,7 +15,7 @@ export function dependsOnLeader(nemesis: Nemesis, variant: string): boolean {
 
 /** Why dtest can never tell which node of a system leads, as a clause; null if it may. */
 export function whyLeaderHidden({ name, driver, traits }: System): string | null {
-  if (traits?.hasNoLeader === true) return `the system "${name}" has no leader`;
+  if (traits.hasNoLeader) return `the system "${name}" has no leader`;
   if (driver.reportsLeader !== false || !areWritersHidden({ traits })) return null;
   return `the system "${name}" reports no leader, and its responses do not show which node accepts writes; add \`leader\` to its file`;
 }
@@ -36,7 +36,7 @@ export interface LeaderScope {
 export function createLeaderScope(system: System, world: WorldName, nodes: number): LeaderScope {
   if (!worldTraits[world].hasVirtualTime)
     return { whyLeaderHidden: whyLeaderHidden(system), looksForLeader: nodes > 1 };
-  if (system.traits?.hasNoLeader === true) return { whyLeaderHidden: whyLeaderHidden(system) };
+  if (system.traits.hasNoLeader) return { whyLeaderHidden: whyLeaderHidden(system) };
   return { looksForLeader: nodes > 1 && system.driver.reportsLeader === false };
 }
 

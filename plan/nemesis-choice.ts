@@ -68,7 +68,7 @@ export function findViolatedAssumption(
   settings: Settings,
 ): string | null {
   // By default, `restart` restarts all nodes at once.
-  if (kind === 'restart' && system.traits?.fullRestart === false)
+  if (kind === 'restart' && !system.traits.fullRestart)
     return 'the system declares `fullRestart: false`';
   return system.constraints?.violatedAssumption?.(kind, settings) ?? null;
 }

@@ -51,8 +51,7 @@ export function listRunObligations(test: ResolvedTest, plan: Plan): Obligation[]
     test.choices.swarm === 'off' ||
     plan.nemesis.some((each) => namesFault(each, name)) ||
     !isClaimed(name);
-  const isClaimed = (name: string): boolean =>
-    test.parts.system.traits?.mustSurvive?.includes(name) === true;
+  const isClaimed = (name: string): boolean => test.parts.system.traits.mustSurvive.includes(name);
   return [
     ...listWorkloadOperations(test).map((op) => oblige('operation', op, reason)),
     ...listObligations(test, plan).filter(isDrawn),
@@ -105,7 +104,7 @@ function listClaimedFaults({ parts, choices }: ResolvedTest, { world }: Plan): O
     schedule !== undefined || !(nemesis.trim() === 'default' || hasAllFaults(nemesis));
   if (isChosen || getProcedure(parts.workload).planner !== undefined) return [];
   const known = getNemeses(parts.system);
-  const claimed = (parts.system.traits?.mustSurvive ?? []).flatMap((kind) => {
+  const claimed = parts.system.traits.mustSurvive.flatMap((kind) => {
     const fault = known[kind];
     return fault === undefined ? [] : { nemesis: fault, variants: fault.variants };
   });
@@ -131,7 +130,7 @@ function resolveAlias(fault: string, plan: Plan, known: Readonly<Record<string, 
 }
 
 /** The other fields of a system file either start the nodes, or relax a check. */
-function listDeclarations({ traits = {}, launch, simulation }: System, plan: Plan): Obligation[] {
+function listDeclarations({ traits, launch, simulation }: System, plan: Plan): Obligation[] {
   const { term, hash } = traits.leaderReports ?? {};
   const declare = (name: string, reason: string): Obligation => oblige('declaration', name, reason);
   const logs = hasLogs(plan) ? (launch.logs ?? []) : [];
@@ -153,14 +152,14 @@ function listDeclarations({ traits = {}, launch, simulation }: System, plan: Pla
 
 /** Lists the declarations of a system that only a run or a campaign tests, for the record of another command. */
 export function listDeclarationsOfRuns({
-  traits = {},
+  traits,
   simulation,
 }: Pick<System, 'traits' | 'simulation'>): RecordEntry[] {
   const { term, hash } = simulation === undefined ? (traits.leaderReports ?? {}) : {};
   return [
     ...(hash === undefined ? [] : [declarationNames.hashes]),
     ...(term === 'election' ? [declarationNames.terms] : []),
-    ...(traits.mustSurvive ?? []).map((fault) => `surviving ${fault}`),
+    ...traits.mustSurvive.map((fault) => `surviving ${fault}`),
   ].map((name) => createUntried(name, 'dtest run tests that declaration', 'declaration'));
 }
 

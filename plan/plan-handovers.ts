@@ -24,7 +24,7 @@ const maxQuickDelayMs = 5;
 
 /** Whether this value of `--nemesis` includes handovers, and the system has a quorum that can spare a node. */
 export function hasDefaultHandovers(system: System, nodes: number, nemesis: string): boolean {
-  const quorums = listFailoverRoles({ nodes, roles: system.traits?.roles });
+  const quorums = listFailoverRoles({ nodes, roles: system.traits.roles });
   if (!hasAllFaults(nemesis) || quorums.every((role) => countMinority(role) === 0)) return false;
   const choice = { nemesis: ambush, variants: [handoverVariant] };
   return removeExcludedFaults([choice], nemesis, getNemeses(system)).length > 0;

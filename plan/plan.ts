@@ -109,7 +109,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     settings,
     ...planNodes(system, world),
     nodes,
-    ...(system.traits?.roles === undefined ? {} : { roles: system.traits.roles }),
+    ...(system.traits.roles === undefined ? {} : { roles: system.traits.roles }),
     ...(geography && { geography }),
     ...planLoad(
       options,
@@ -212,7 +212,7 @@ function isTunable({ simulation, driver }: System): boolean {
 }
 
 function chooseSize(system: System, swarm: Swarm | null): number {
-  const isFree = isTunable(system) && system.traits?.statesNodes !== true;
+  const isFree = isTunable(system) && !system.traits.statesNodes;
   return (isFree ? swarm?.nodes : undefined) ?? getDefaultNodes(system);
 }
 
@@ -224,7 +224,7 @@ function planLoad(
   minClients: number,
 ): Load {
   // With one key, an async node has no baseline and never gets another key.
-  const minKeys = traits?.mayIgnoreKeys === true ? 2 : 1;
+  const minKeys = traits.mayIgnoreKeys ? 2 : 1;
   return {
     concurrency: options.concurrency ?? Math.max(concurrency, minClients),
     rate: options.rate ?? rate,
@@ -255,7 +255,7 @@ function planSimulation(
     ...(launch.isUserProgram && randomGoroutines(seed, electionMs ?? defaultElectionMs)),
     ...planRaceDetection(launch, { seed, electionMs: electionMs ?? defaultElectionMs }),
     ...(launch.isUserProgram && randomBursts(seed, electionMs ?? defaultElectionMs)),
-    ...(launch.isUserProgram && planAge({ seed, faults, nodes, roles: traits?.roles })),
+    ...(launch.isUserProgram && planAge({ seed, faults, nodes, roles: traits.roles })),
     ...(launch.isUserProgram && planSweep({ seed, faults })),
   };
   return {
@@ -314,7 +314,7 @@ function assertFailFastSupported(plan: Plan, checker: Checker): void {
 const maxRealNodes = 49;
 
 function assertNodeCount(
-  { name, traits: { maxNodes = Infinity } = {} }: System,
+  { name, traits: { maxNodes } }: System,
   nodes: number,
   world: WorldName,
 ): void {

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Role } from '../core/system/roles.ts';
 import type { System } from '../core/system/system.ts';
+import { createTraits } from '../core/system/defaults.ts';
 import { ambush } from '../nemesis/ambush.ts';
 import { disk } from '../nemesis/disk.ts';
 import { pause } from '../nemesis/pause.ts';
@@ -10,7 +11,7 @@ import { type ProgramSwarmOptions, listProfilesForProgram } from './program-swar
 
 /** Returns the mean length of a seed, and the fraction of seeds in which a fault may restart nodes again and again. */
 function summarizeProfiles(hasCostlyStarts: boolean) {
-  const system = { driver: { reportsLeader: true } } as System;
+  const system = { driver: { reportsLeader: true }, traits: createTraits() } as System;
   const profiles = listProfilesForProgram(system, { nodes: 3, electionMs: 2000, hasCostlyStarts });
   const restarting = profiles.filter(({ fewFaults, omits }) =>
     fewFaults === undefined
@@ -34,7 +35,7 @@ it.each([
   ['all', false],
   ['kill:disk-server', false],
 ])('if --nemesis is "%s", every seed has a disk error: %s', (nemesis, expected) => {
-  const system = { driver: { reportsLeader: true } } as System;
+  const system = { driver: { reportsLeader: true }, traits: createTraits() } as System;
   const profiles = listProfilesForProgram(system, { nodes: 3, electionMs: 500, nemesis });
   const hasErrors = profiles.every(
     ({ fewFaults }) => fewFaults?.[0]?.(disk, 'sync-error') === true,
@@ -43,7 +44,7 @@ it.each([
 });
 
 it.each([1, 3])('plans no disk fault for %d nodes without data files', (nodes) => {
-  const system = { driver: { reportsLeader: true } } as System;
+  const system = { driver: { reportsLeader: true }, traits: createTraits() } as System;
   const countWithDisk = (hasNoDataFiles: boolean): number =>
     listProfilesForProgram(system, { nodes, electionMs: 500, hasNoDataFiles }).filter(
       ({ onlyFault, fewFaults, omits }) =>
@@ -55,7 +56,11 @@ it.each([1, 3])('plans no disk fault for %d nodes without data files', (nodes) =
 });
 
 const compact = { name: 'compact' } as Nemesis;
-const withAction = { driver: {}, extensions: { nemeses: [compact] } } as unknown as System;
+const withAction = {
+  driver: {},
+  traits: createTraits(),
+  extensions: { nemeses: [compact] },
+} as unknown as System;
 
 it.each([1, 3])("an operator's action on %d nodes meets crashes, stalls and stops", (nodes) => {
   const profiles = listProfilesForProgram(withAction, { nodes, electionMs: 500 });
@@ -104,7 +109,7 @@ it.each<[string, Partial<ProgramSwarmOptions>, readonly Role[] | undefined, numb
   ['no handovers', { nemesis: 'all,-ambush:handover' }, undefined, 0],
   ['no disk errors', { nemesis: 'all,-disk' }, undefined, 1 / 4],
 ])('with %s, the expected share of the seeds has handovers', (_, options, roles, expected) => {
-  const system = { driver: { reportsLeader: true }, traits: { roles } } as System;
+  const system = { driver: { reportsLeader: true }, traits: createTraits({ roles }) } as System;
   const profiles = listProfilesForProgram(system, { nodes: 3, electionMs: 500, ...options });
   const share =
     profiles.filter(({ onlyFault }) => onlyFault?.variant === 'handover').length / profiles.length;
@@ -112,7 +117,7 @@ it.each<[string, Partial<ProgramSwarmOptions>, readonly Role[] | undefined, numb
 });
 
 it('pauses a single node without a disk in every seed, because no other fault is sure to act', () => {
-  const system = { driver: {}, traits: { isInMemory: true } } as System;
+  const system = { driver: {}, traits: createTraits({ isInMemory: true }) } as System;
   const profiles = listProfilesForProgram(system, {
     nodes: 1,
     electionMs: 500,

@@ -71,7 +71,7 @@ export function listProfilesForProgram(
     return [createSweepProfile(system, options)];
   const others = listOtherProfiles(system, options);
   // Such a node may be neither cut off nor restarted, and a stall acts only if it has several threads.
-  if (nodes === 1 && system.traits?.isInMemory === true)
+  if (nodes === 1 && system.traits.isInMemory)
     return others.map((profile) => ({
       ...profile,
       fewFaults: [anyOf('pause'), anyOf('ambush:stall')],
@@ -266,7 +266,7 @@ function createHandoverProfile(
   system: System,
   { nodes, electionMs }: ProgramSwarmOptions,
 ): SwarmProfile {
-  const clientNodes = countClientNodes({ nodes, roles: system.traits?.roles });
+  const clientNodes = countClientNodes({ nodes, roles: system.traits.roles });
   const { toMs, toRate } = createScale(electionMs);
   const timeMs = Math.max(minTimeMs, toMs(2 * electionsPerRun));
   return {

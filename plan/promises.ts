@@ -31,7 +31,7 @@ export function planPromises(
   if (logViolation.length > 0) assertLogPatterns(system, setting, logViolation);
   // A replay needs these patterns as they are.
   addPublicTexts([...expectedExit.map(String), ...logViolation]);
-  const checksMismatches = system.traits?.mayCompareStaleValues !== true;
+  const checksMismatches = !system.traits.mayCompareStaleValues;
   const { checkerOptions } = planCheckerOptions(parts, choices, { ...setting, checksMismatches });
   if (checkerOptions?.staleReads === 'followers') assertLeaderIsKnown(system);
   // The default lease is only what dtest asks for, and a service that is not asked has its own.
@@ -48,9 +48,9 @@ export function planPromises(
   };
 }
 
-function assertLeaderIsKnown({ name, driver, traits = {} }: System): void {
-  const isKnown = driver.reportsLeader ?? traits.hasNoLeader !== true;
-  if (isKnown && traits.asksAllNodes !== true) return;
+function assertLeaderIsKnown({ name, driver, traits }: System): void {
+  const isKnown = driver.reportsLeader ?? !traits.hasNoLeader;
+  if (isKnown && !traits.asksAllNodes) return;
   throw new UsageError(
     `expected \`staleReads: 'followers'\` only if each client asks one node, which reports whether it leads, got the system "${name}"; add \`leader\` to its file, or use 'allow'`,
   );

@@ -42,6 +42,6 @@ export function getDistanceDefaults(
   if (geography === undefined) return {};
   const roundTrips = listRoundTrips(geography, nodeIds(nodes));
   return (
-    traits?.scaleDefaults?.(roundTrips.reduce((max, { rttMs }) => Math.max(max, rttMs), 0)) ?? {}
+    traits.scaleDefaults?.(roundTrips.reduce((max, { rttMs }) => Math.max(max, rttMs), 0)) ?? {}
   );
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Plan } from '../core/run/run.ts';
 import type { Workload } from '../core/workload/workload.ts';
+import { createTraits } from '../core/system/defaults.ts';
 import { createCustomWorkload } from '../workloads/custom-workload.ts';
 import { getBundledParts } from './registry/parts.ts';
 import { formatValueSizes } from './declared-sizes.ts';
@@ -8,7 +9,7 @@ import { planValueSizes } from './value-sizes.ts';
 
 function createParts(workload: string, valueSizes?: readonly number[]) {
   const parts = getBundledParts(workload, 'raft');
-  return { ...parts, system: { ...parts.system, traits: { valueSizes } } };
+  return { ...parts, system: { ...parts.system, traits: createTraits({ valueSizes }) } };
 }
 
 it('uses the declared sizes for registers only, unless the flag says none', () => {

@@ -47,7 +47,7 @@ export function listNamedSizes(
 /** Whether dtest finds out by itself which sizes a simulated program accepts. */
 export function shouldMeasureSizes({ workload, system }: Parts): boolean {
   return (
-    system.traits?.mayCarryTexts === true &&
+    system.traits.mayCarryTexts &&
     listDeclaredSizes(workload, system) === undefined &&
     system.driver.ignoresKeys?.(workload.operations) !== true
   );

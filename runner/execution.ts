@@ -110,7 +110,7 @@ export function collectExecution(
     unissued: main.unissued,
     holds: main.holds,
     quiet: aftermath.quiet,
-    clientNodes: test.system.traits?.asksAllNodes === true ? undefined : workers.nodes,
+    clientNodes: test.system.traits.asksAllNodes ? undefined : workers.nodes,
     stall: main.stall,
     outOfMemory: main.outOfMemory,
     ignoresKeys: start.ignoresKeys,

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { findExits, listExitedByDesign } from './monitor.ts';
 import { type Script, createStore, runScript } from './testing/scripted-cluster.ts';
+import { createTraits } from '../core/system/defaults.ts';
 
 /** A node with one incarnation for each exit code. Null stands for one that still runs. */
 function createNode(id: string, ...codes: (number | null)[]) {
@@ -14,7 +15,7 @@ function createNode(id: string, ...codes: (number | null)[]) {
 it('a node has exited by design only if its last process ended with a declared exit', async () => {
   const nodes = [createNode('n1', 1, 7), createNode('n2', 7, 1), createNode('n3', 7, null)];
   const exited = await listExitedByDesign({
-    test: { plan: { expectedExits: ['7'] }, system: {} },
+    test: { plan: { expectedExits: ['7'] }, system: { traits: createTraits() } },
     cluster: { nodes },
     recorder: { nowNs: () => 1e9 },
   } as never);
@@ -47,7 +48,10 @@ it.each([
 ])('a port that is in use %s', async (_, respondedAgoMs, isExcused) => {
   const exit = { code: 1, signal: null, log: 'listen: address already in use' };
   const incarnations = () => [{ startedAgoMs: 3, respondedAgoMs, endedAgoMs: 1, exit }];
-  const exits = await findExits({ plan: {}, system: {} } as never, [{ incarnations }] as never);
+  const exits = await findExits(
+    { plan: {}, system: { traits: createTraits() } } as never,
+    [{ incarnations }] as never,
+  );
   expect(exits.map(({ judgment }) => judgment.status === 'excused')).toEqual([isExcused]);
 });
 
@@ -55,9 +59,12 @@ it('an exception that a supervisor has survived does not make its stop a crash',
   const log = 'Exception in thread "main" java.net.ConnectException\nrestarting\nstopping';
   const exitAfterStop = { code: 1, signal: null, log };
   const incarnations = () => [{ startedAgoMs: 3, endedAgoMs: 1, exitAfterStop }];
-  expect(await findExits({ plan: {}, system: {} } as never, [{ incarnations }] as never)).toEqual(
-    [],
-  );
+  expect(
+    await findExits(
+      { plan: {}, system: { traits: createTraits() } } as never,
+      [{ incarnations }] as never,
+    ),
+  ).toEqual([]);
 });
 
 // The first read and some later ones are only samples of usual lines, on which no verdict depends.

@@ -83,7 +83,7 @@ export function monitorCluster(
       const windows = listFaultWindows(history);
       // A process that a request has asked to exit refuses connections while it shuts down.
       const serving = incarnations.filter(
-        ({ exit }) => exit?.code !== 0 || test.system.traits?.mayBeAskedToExit !== true,
+        ({ exit }) => exit?.code !== 0 || !test.system.traits.mayBeAskedToExit,
       );
       const wentDown = [...findNodesThatWentDown(history, windows, serving, test.nemeses)];
       const logSamples = context.logSampler?.samples;
@@ -200,8 +200,8 @@ function describeDetected(
   { system }: ExitContext,
 ): Pick<Crash, 'detected' | 'hasLostData'> {
   if (detected === undefined) return {};
-  const { isInMemory, mustSurvive = [] } = system.traits ?? {};
-  const hasLostData = isInMemory === true && !mustSurvive.includes('kill') && isChild !== true;
+  const { isInMemory, mustSurvive } = system.traits;
+  const hasLostData = isInMemory && !mustSurvive.includes('kill') && isChild !== true;
   return { detected: addSources(detected, system), ...(hasLostData && { hasLostData }) };
 }
 

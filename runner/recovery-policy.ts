@@ -42,7 +42,7 @@ const defaultStandstillMs = 15_000;
 
 /** A simulated program gets a long wait by default, and a real one only if its file asks for it. */
 export function getRecoveryPolicy({ plan, system }: Pick<Test, 'plan' | 'system'>): RecoveryPolicy {
-  const declaredMs = system.traits?.recoveryTimeoutMs;
+  const declaredMs = system.traits.recoveryTimeoutMs;
   if (declaredMs === undefined) {
     return {
       // A back-off that doubles during a fault can outlast it by as long again.

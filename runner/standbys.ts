@@ -10,7 +10,7 @@ import type { Observer } from './observer.ts';
 export interface StandbyContext {
   readonly cluster: Cluster;
   readonly observer: Observer;
-  readonly traits?: SystemTraits | undefined;
+  readonly traits: SystemTraits;
 }
 
 export const adviceOnStandbys =
@@ -46,7 +46,7 @@ export function observeStandbyRoles({
   traits,
 }: StandbyContext): readonly Role[] {
   const { world, nodes } = cluster;
-  const topology = { world, nodes: nodes.length, roles: traits?.roles };
+  const topology = { world, nodes: nodes.length, roles: traits.roles };
   return listStandbyRoles(
     topology,
     observer.presumesStandbys === true ? observer.statusSamples : [],

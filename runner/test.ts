@@ -82,5 +82,5 @@ export interface RunListener {
 
 /** Whether the system may keep a single object without dtest knowing, as an async node with `--keys 1` may. */
 export function mayHaveOneObject({ system, plan }: Pick<Test, 'system' | 'plan'>): boolean {
-  return system.traits?.mayIgnoreKeys === true && plan.keys === 1;
+  return system.traits.mayIgnoreKeys && plan.keys === 1;
 }

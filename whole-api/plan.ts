@@ -73,7 +73,7 @@ function chooseFaults(request: FaultRequest): NemesisChoice[] {
 }
 
 function listUsualFaults({ system: { traits, extensions }, world, nodes }: FaultRequest): string[] {
-  const mayRestartAll = traits?.fullRestart !== false;
+  const mayRestartAll = traits.fullRestart;
   const variants = [
     ...(nodes > 1 || !mayRestartAll ? ['one'] : []),
     ...(mayRestartAll ? ['all'] : []),

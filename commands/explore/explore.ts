@@ -117,7 +117,7 @@ export async function exploreScenarios(
     system,
     overrideFlags(configured, { set: options.set }),
   );
-  const topology = { nodes: plan.nodes, roles: system.traits?.roles ?? [] };
+  const topology = { nodes: plan.nodes, roles: system.traits.roles ?? [] };
   const { world } = await chooseWorld('local', system);
   onNote?.(
     `dtest explore · ${system.name}${topology.nodes === 0 ? '' : ` · ${formatRoles(topology.roles)}`}`,
@@ -252,7 +252,7 @@ function assertValidLists(scenarios: Readonly<Record<string, unknown>>, system: 
 }
 
 function assertExplorable({ name, traits, launch }: System): void {
-  if (traits?.roles === undefined) {
+  if (traits.roles === undefined) {
     throw new UsageError(
       `expected a system with \`roles\`, such as { db: postgres(), web: { nodes: 1, command } }, but ${name} has none`,
     );

@@ -77,11 +77,11 @@ export class Testbed implements AsyncDisposable {
       throw new Error(`expected statement proxies for ${system.name}, got none`);
     }
     const { databases = [] } = system.launch;
-    const roles = system.traits?.roles ?? [];
+    const roles = system.traits.roles ?? [];
     this.proxies = cluster.statements;
     this.watch = new NodeProblems(watch, cluster.nodes, roles);
     this.scenarioWatch = new NodeProblems(scenarioWatch, cluster.nodes, roles);
-    const startTimeoutMs = system.traits?.startTimeoutMs ?? defaultRestartTimeoutMs;
+    const startTimeoutMs = system.traits.startTimeoutMs ?? defaultRestartTimeoutMs;
     this.#system = { ...system, traits: { ...system.traits, startTimeoutMs } };
     this.#cluster = cluster;
     this.#topology = roles;

@@ -51,8 +51,8 @@ export function moveToWorld(plan: Plan, world: WorldName, system: System, drop: 
 
 /** Returns the size of a system's cluster that is closest to the wanted one. */
 export function chooseNodeCount(system: System, wanted: number): number {
-  const { roles, maxNodes = Infinity } = system.traits ?? {};
-  const isFixed = (roles ?? system.existing) !== undefined || system.traits?.statesNodes === true;
+  const { roles, maxNodes } = system.traits;
+  const isFixed = (roles ?? system.existing) !== undefined || system.traits.statesNodes;
   return isFixed ? getDefaultNodes(system) : Math.min(wanted, maxNodes);
 }
 
@@ -69,10 +69,9 @@ export function moveToSystem(repetition: Repetition, system: System): Repetition
     programSha256: _program,
     ...rest
   } = saved;
-  const roles = system.traits?.roles;
+  const roles = system.traits.roles;
   const nodes = chooseNodeCount(system, saved.nodes);
-  const checksMismatches =
-    saved.checksMismatches === true && system.traits?.mayCompareStaleValues !== true;
+  const checksMismatches = saved.checksMismatches === true && !system.traits.mayCompareStaleValues;
   const moved = {
     ...rest,
     ...planNodes(system, saved.world),
@@ -107,7 +106,7 @@ export function removeUnsupportedFaults(repetition: Repetition, system: System):
   const kept = faults.length === plan.faults.length ? plan : withFaults(plan, faults);
   const { fullRestart, ...withoutRestart } = kept;
   const { hasRealProcesses, startsNodes } = worldTraits[plan.world];
-  const mayRestart = hasRealProcesses && startsNodes && system.traits?.fullRestart !== false;
+  const mayRestart = hasRealProcesses && startsNodes && system.traits.fullRestart;
   if (fullRestart !== true || mayRestart) return { ...repetition, plan: kept, losses };
   const why = `${system.name} has no final restart in ${plan.world}`;
   if (repetition.hasRestarted === true) losses.push({ fault: 'kill:all', why });

@@ -50,7 +50,7 @@ export async function openFile(
   const names = [...new Set([...contacted, ...recorded.names])];
   const minNodes = recorded.hasPartition ? 1 : getDefaultNodes(system);
   const nodes = options.nodes ?? chooseNodeCount(system, Math.max(minNodes, names.length));
-  const topology = { nodes, roles: system.traits?.roles };
+  const topology = { nodes, roles: system.traits.roles };
   const match = matchNodes(names, topology);
   const renamed = [...match]
     .filter(([name, id]) => name !== id)

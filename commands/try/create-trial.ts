@@ -86,7 +86,7 @@ function describeGuarantees({
   );
   return {
     isCache: declared.some(({ staleReads }) => staleReads === 'cache'),
-    maxLagMs: Math.max(defaultSettleMs, system.traits?.startTimeoutMs ?? 0, ...deadlinesMs),
+    maxLagMs: Math.max(defaultSettleMs, system.traits.startTimeoutMs ?? 0, ...deadlinesMs),
   };
 }
 

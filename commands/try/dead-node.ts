@@ -16,7 +16,7 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
   const { op: change } = old;
   const unsupportedReason = trial.whyUnsupported('kill');
   const did = `${change} to a dead node`;
-  const choosesNodes = trial.system.traits?.asksAllNodes === true;
+  const choosesNodes = trial.system.traits.asksAllNodes;
   const expected = choosesNodes
     ? 'any outcome, since the client chooses its nodes'
     : 'failed or indeterminate, never ok';

@@ -75,7 +75,7 @@ async function suspectPorts(trial: Trial, finding: TryCheck): Promise<readonly H
 /** A trial waits only briefly for a node of `nodePorts` that has opened its other ports. */
 async function suspectSlowStart(trial: Trial, finding: TryCheck): Promise<readonly Hypothesis[]> {
   const { launch, traits } = trial.system;
-  if (launch.nodePorts === undefined || traits?.startTimeoutMs !== undefined) return [];
+  if (launch.nodePorts === undefined || traits.startTimeoutMs !== undefined) return [];
   if ((await describeMisplacedPorts(trial)) === null) return [];
   const changes = [{ field: 'startTimeoutMs', value: '60_000' }] as const;
   return [{ finding, changes, goal: 'ready', explanation: passed }];
@@ -98,7 +98,7 @@ async function suspectJobs(
   const ended = jobs.flatMap((name) => services.get(name) ?? []).map(({ id }) => id);
   const nodes = { within: ['compose'], field: 'nodes', value: formatList(kept) };
   const explanation = `${jobs.join(' and ')} exited with code 0, as a job does that prepares the cluster. Outside \`compose.nodes\`, a service still runs, and dtest waits for it. ${passed}`;
-  const changes = [nodes, ...removeFromRoles(system.traits?.roles ?? [], ended)] as const;
+  const changes = [nodes, ...removeFromRoles(system.traits.roles ?? [], ended)] as const;
   return [{ finding, changes, goal: 'ready', explanation }];
 }
 
@@ -129,7 +129,7 @@ async function suspectOtherWriters(
   trial: Trial,
   finding: TryCheck,
 ): Promise<readonly Hypothesis[]> {
-  const { roles = [] } = trial.system.traits ?? {};
+  const { roles = [] } = trial.system.traits;
   const entries = roles.filter(({ hasClients }) => hasClients);
   const hypotheses: Hypothesis[] = [];
   for (const role of roles.filter(({ hasClients, listens }) => !hasClients && listens !== false)) {
@@ -161,7 +161,7 @@ async function mayAcceptUpdate(trial: Trial, nodes: readonly Node[]): Promise<bo
  * behind it are dead. Those stay down, so this comes after the checks.
  */
 export async function suspectState(trial: Trial, serving: Node): Promise<readonly Hypothesis[]> {
-  const { roles = [] } = trial.system.traits ?? {};
+  const { roles = [] } = trial.system.traits;
   const { operations } = trial.system.driver;
   const canReadBack = operations.includes('write') && operations.includes('read');
   if (!canReadBack || trial.whyUnsupported('kill') !== null) return [];
@@ -205,7 +205,7 @@ function isMarker(read: Outcome): boolean {
 }
 
 function listNodes({ system, cluster }: Trial, names: readonly string[]): readonly Node[] {
-  const { roles = [] } = system.traits ?? {};
+  const { roles = [] } = system.traits;
   const ids = roles.flatMap(({ name, nodes }) => (names.includes(name) ? nodes : []));
   return cluster.nodes.filter(({ id }) => ids.includes(id));
 }

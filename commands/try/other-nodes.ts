@@ -11,8 +11,7 @@ export async function tryOtherNodes(trial: Trial, serving: Node): Promise<readon
   const others = trial.clientNodes.filter((node) => node !== serving);
   const { driver, traits } = trial.system;
   const canReadBack = driver.operations.includes('read') && driver.operations.includes('write');
-  if (others.length === 0 || !canReadBack || !trial.hasKeys || traits?.asksAllNodes === true)
-    return [];
+  if (others.length === 0 || !canReadBack || !trial.hasKeys || traits.asksAllNodes) return [];
   return [...(await tryReads(trial, serving, others)), await tryWrites(trial, serving, others)];
 }
 

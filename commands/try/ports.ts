@@ -48,7 +48,7 @@ export async function describeMisplacedPorts(trial: Trial): Promise<string | nul
 export async function waitForDeclaredPorts(trial: Trial): Promise<string | null> {
   const { system, clock, signal } = trial;
   if (system.launch.nodePorts === undefined) return null;
-  const endNs = clock.nowNs() + (system.traits?.startTimeoutMs ?? maxWaitMs) * 1e6;
+  const endNs = clock.nowNs() + (system.traits.startTimeoutMs ?? maxWaitMs) * 1e6;
   for (;;) {
     const problem = await describeMisplacedPorts(trial);
     if (problem === null || clock.nowNs() > endNs) return problem;

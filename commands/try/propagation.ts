@@ -9,7 +9,7 @@ export async function tryPropagation(
   trial: Trial,
   workloads: readonly TrialWorkload[],
 ): Promise<readonly TryCheck[]> {
-  if (trial.clientNodes.length < 2 || trial.system.traits?.asksAllNodes === true) return [];
+  if (trial.clientNodes.length < 2 || trial.system.traits.asksAllNodes) return [];
   const findings: TryCheck[] = [];
   for (const { workload, visibility, settleMs } of workloads) {
     await using session = openSession(trial, workload);
@@ -54,7 +54,7 @@ function assess(
     return { result: 'wrong', next, exchanges };
   }
   const question = `dtest does not know whether the nodes have not joined, or each keeps its own data`;
-  const topology = { nodes: cluster.nodes.length, roles: system.traits?.roles };
+  const topology = { nodes: cluster.nodes.length, roles: system.traits.roles };
   const concernsService = !mustJoin(visibility, topology);
   return visibility.mayBeLocal === true
     ? {

@@ -18,12 +18,10 @@ type Result = Omit<TryCheck, 'did' | 'expected'>;
 
 /** Returns why all nodes cannot be restarted, or null. */
 export function whyRestartUnsupported(trial: Trial): string | null {
-  const { isInMemory, fullRestart } = trial.system.traits ?? {};
-  if (isInMemory === true) return 'the system declares `inMemory`';
+  const { isInMemory, fullRestart } = trial.system.traits;
+  if (isInMemory) return 'the system declares `inMemory`';
   if (trial.isCache) return 'a cache may forget its values';
-  return fullRestart === false
-    ? 'the system sets `fullRestart: false`'
-    : trial.whyUnsupported('kill');
+  return !fullRestart ? 'the system sets `fullRestart: false`' : trial.whyUnsupported('kill');
 }
 
 /** Checks that an acknowledged update of each workload survives killing and restarting all nodes. */
@@ -132,7 +130,7 @@ function formatLast({ exchanges }: OpenSession): string {
  * the reason if they do not become ready, otherwise null.
  */
 export async function restartAll(trial: Trial): Promise<string | null> {
-  const { roles = [] } = trial.system.traits ?? {};
+  const { roles = [] } = trial.system.traits;
   const spared = roles.flatMap((role) => (role.hasFaults ? [] : role.nodes));
   const nodes = trial.cluster.nodes.filter(({ id }) => !spared.includes(id));
   await Promise.all(nodes.map((node) => node.kill()));

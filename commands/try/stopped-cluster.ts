@@ -17,7 +17,7 @@ export async function withdrawUnsafeProposals(
   findings: readonly TryCheck[],
 ): Promise<readonly TryCheck[]> {
   // Other clients get no response from a dead node.
-  const runsProgram = trial.system.traits?.startsProcessPerOperation === true;
+  const runsProgram = trial.system.traits.startsProcessPerOperation;
   const mayKill =
     worldTraits[trial.cluster.world].startsNodes && trial.whyUnsupported('kill') === null;
   if (!runsProgram || !mayKill || findings.every(({ change }) => change === undefined))

@@ -67,5 +67,5 @@ function tryNamed(request: ClusterTrial): Promise<TriedCluster> {
 }
 
 function getTopology({ system, nodes }: ClusterTrial): Topology {
-  return { nodes, roles: system.traits?.roles };
+  return { nodes, roles: system.traits.roles };
 }

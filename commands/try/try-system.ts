@@ -107,7 +107,10 @@ async function tryInWorld(
   const tested = restrictWorlds(system, workloads, scenarios);
   assertWorldSupported(tested, guessWorld(options.world, tested));
   const nodes = options.nodes ?? getDefaultNodes(system);
-  const { warnings = [], traits: { roles } = {} } = system;
+  const {
+    warnings = [],
+    traits: { roles },
+  } = system;
   const notSimulated = await whyNotSimulatedByCommand(system);
   const common = {
     ...(notSimulated === null ? {} : { notSimulated }),
@@ -149,7 +152,7 @@ async function tryInWorld(
   const tried = await (world.time === undefined ? work() : world.time.run(work));
   const checks = [...tried.findings, ...(await tryProcedures(request, tried))];
   const findings = proposeEdits(system, checks, { shouldApply: options.apply });
-  const finalRoles = tried.system.traits?.roles;
+  const finalRoles = tried.system.traits.roles;
   return maskData({
     ...common,
     nodes: tried.nodes,

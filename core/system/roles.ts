@@ -94,10 +94,10 @@ export function countMaxAffected(
 
 /** Returns the nodes to which clients send operations. Without roles, that is all of them. */
 export function listClientNodes<Node extends { readonly id: NodeId }>(
-  { traits }: { readonly traits?: { readonly roles?: readonly Role[] } },
+  { traits }: { readonly traits: { readonly roles?: readonly Role[] } },
   nodes: readonly Node[],
 ): readonly Node[] {
-  const hidden = traits?.roles?.flatMap((role) => (role.hasClients ? [] : role.nodes)) ?? [];
+  const hidden = traits.roles?.flatMap((role) => (role.hasClients ? [] : role.nodes)) ?? [];
   return nodes.filter(({ id }) => !hidden.includes(id));
 }
 

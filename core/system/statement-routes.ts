@@ -12,7 +12,7 @@ export function listStatementRoutes(
   { launch: { databases = [], sharesAddresses = false, ports }, traits }: System,
   nodes: readonly NodeId[],
 ): readonly StatementRoute[] {
-  const roles = listRoles({ nodes: nodes.length, roles: traits?.roles });
+  const roles = listRoles({ nodes: nodes.length, roles: traits.roles });
   const services = roles.filter(({ name }) => !databases.some(({ role }) => role === name));
   const listFrom = (caller: NodeId, called: typeof services): StatementRoute[] => [
     ...databases.map(({ protocol, role, server }) => ({

@@ -36,7 +36,7 @@ export interface System {
   readonly settings: readonly SettingSpec[];
   readonly launch: Launch;
   readonly driver: Driver;
-  readonly traits?: SystemTraits;
+  readonly traits: SystemTraits;
   readonly constraints?: Constraints;
   /** Present if the system can run in the simulator. */
   readonly simulation?: SimulationSupport;
@@ -123,22 +123,22 @@ export interface SetupOptions {
   readonly onProgress?: ((message: string) => void) | undefined;
 }
 
-/** The properties of a system that change how dtest plans and checks a run. */
+/** The properties of a system that change how dtest plans and checks a run. `createTraits` applies their defaults. */
 export interface SystemTraits {
   /** @internal It gets generated requests, of which one may ask it to shut down. */
-  readonly mayBeAskedToExit?: true;
+  readonly mayBeAskedToExit: boolean;
   /** Default: 5. */
   readonly defaultNodes?: number;
   /** Its protocol file states `defaultNodes`, so swarm testing does not vary the size. */
-  readonly statesNodes?: boolean;
+  readonly statesNodes: boolean;
   /** Default: unlimited. */
-  readonly maxNodes?: number;
+  readonly maxNodes: number;
   /** @internal Returns the defaults that depend on the longest round trip between the nodes. */
   readonly scaleDefaults?: (rttMs: number) => Settings;
   /** It has no leader to follow, to target or to replace. Its membership may still change. */
-  readonly hasNoLeader?: boolean;
+  readonly hasNoLeader: boolean;
   /** A former leader may go on claiming to lead until an operator demotes it. */
-  readonly mayKeepFormerLeader?: boolean;
+  readonly mayKeepFormerLeader: boolean;
   /** Whether two leaders of one term are a violation. Default: `Driver.reportsLeader`. */
   readonly hasUniqueTerms?: boolean;
   /** What its reported terms and hashes mean. Default: a contradiction may remain a doubt. */
@@ -146,56 +146,56 @@ export interface SystemTraits {
   /** How long it may take to recover after all faults were healed. Default: that of the world. */
   readonly recoveryTimeoutMs?: number | undefined;
   /** After a fault, a node may stay out of service until an operator repairs it. */
-  readonly needsOperator?: boolean | undefined;
+  readonly needsOperator: boolean;
   /** A cas may report a mismatch from a stale replica or snapshot, even if reads are linearizable. */
-  readonly mayCompareStaleValues?: boolean;
+  readonly mayCompareStaleValues: boolean;
   /** Its clients speak HTTP/1.1, so a load balancer can route each request separately. */
-  readonly isHttp?: boolean;
+  readonly isHttp: boolean;
   /** Its clients choose the nodes themselves, so the node that served an operation is unknown. */
-  readonly asksAllNodes?: boolean;
+  readonly asksAllNodes: boolean;
   /** Its clients are separate programs, whose CPU usage the load generator cannot see. */
-  readonly hasClientProcesses?: boolean;
+  readonly hasClientProcesses: boolean;
   /** The client runs a command for each operation, which may take a second. */
-  readonly startsProcessPerOperation?: boolean;
+  readonly startsProcessPerOperation: boolean;
   /** @internal Its `setup` consists of command lines. */
-  readonly hasSetupCommands?: boolean;
+  readonly hasSetupCommands: boolean;
   /** @internal In the simulator, its clients need a Node.js process, for their functions or for TLS. */
-  readonly simulatesNodeJs?: boolean;
+  readonly simulatesNodeJs: boolean;
   /** The sizes of the texts that it declares to store as values. */
   readonly valueSizes?: readonly number[] | undefined;
   /** Its client can send a text in place of a number, and knows where a response ends. */
-  readonly mayCarryTexts?: boolean;
+  readonly mayCarryTexts: boolean;
   /** Its roles, if it declares any. Every node belongs to exactly one. */
   readonly roles?: readonly Role[];
   /** Its data may outlive the cluster, for example in a database beside the nodes. */
-  readonly mayHoldOldKeys?: boolean;
+  readonly mayHoldOldKeys: boolean;
   /** @internal Its definition says whether it has keys, so that dtest does not infer that from the requests. */
-  readonly declaresKeys?: boolean;
+  readonly declaresKeys: boolean;
   /** @internal Whether dtest cannot observe if the client uses the keys that it is given. Default: false. */
-  readonly hidesKeyUse?: boolean;
+  readonly hidesKeyUse: boolean;
   /**
    * The first fault of each kind targets the leader, so that even a short run tests that.
    * The simulator ignores it, because a search over many seeds should try every order.
    */
-  readonly targetsLeaderFirst?: boolean;
+  readonly targetsLeaderFirst: boolean;
   /** A run begins with the baseline, which tests the client and the cluster without faults. */
-  readonly needsBaseline?: boolean;
+  readonly needsBaseline: boolean;
   /** The nodes may keep a single object, and the driver cannot tell. `--keys 1` then never uses another key. */
-  readonly mayIgnoreKeys?: boolean;
+  readonly mayIgnoreKeys: boolean;
   /** What to do if the baseline fails. Default: advice on the fields of a system file. */
   readonly baselineAdvice?: string;
   /** False if the default faults must not restart all nodes at once. */
-  readonly fullRestart?: boolean;
+  readonly fullRestart: boolean;
   /** Whether a node loses its data when it ends. */
-  readonly isInMemory?: boolean;
+  readonly isInMemory: boolean;
   /** @internal Returns where an acknowledged write is with these settings. Default: unknown, unless `isInMemory`. */
   readonly getDurability?: (settings: Settings) => Durability | undefined;
   /** Exits that are part of the system's design and do not make a run invalid. */
-  readonly expectedExits?: readonly ExpectedExit[];
+  readonly expectedExits: readonly ExpectedExit[];
   /** The faults under which a node may normally exit, but a node of this system must not. */
-  readonly mustSurvive?: readonly string[];
+  readonly mustSurvive: readonly string[];
   /** A log line that matches one of these makes a run invalid. */
-  readonly logViolations?: readonly RegExp[];
+  readonly logViolations: readonly RegExp[];
   /** The limit for each step of the start. Default: that of the step. */
   readonly startTimeoutMs?: number | undefined;
   /** Returns the guarantee that it states for a workload, if that is not the workload's default. */
@@ -509,9 +509,7 @@ export function isValueSize(size: unknown): boolean {
 }
 
 /** Returns the default cluster size of a system. */
-export function getDefaultNodes({
-  traits: { defaultNodes = 5, maxNodes = Infinity } = {},
-}: System): number {
+export function getDefaultNodes({ traits: { defaultNodes = 5, maxNodes } }: System): number {
   return Math.min(defaultNodes, maxNodes);
 }
 

@@ -38,7 +38,7 @@ export async function waitIfJob(
   if (service.isPermanent) return;
   const ports = settings?.declaredPorts ?? [];
   const { system, signal, onProgress, onWarning } = context.options;
-  const timeoutMs = system.traits?.startTimeoutMs ?? defaultStartTimeoutMs;
+  const timeoutMs = system.traits.startTimeoutMs ?? defaultStartTimeoutMs;
   const deadlineMs = performance.now() + timeoutMs;
   const fail = async (what: string, code: number): Promise<never> => {
     const log = summarizeLog(await service.logs());

@@ -4,6 +4,7 @@ import type { Launch, System } from '../../core/system/system.ts';
 import { connect } from 'node:net';
 import { eventually } from '../../core/testing/eventually.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { docker } from '../index.ts';
 
 /**
@@ -62,6 +63,7 @@ export const chatter: System = {
     inspect: refuse,
   },
   settings: [],
+  traits: createTraits(),
   launch,
 };
 

@@ -2,6 +2,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { System } from '../../core/system/system.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 
 /**
  * A program for `node -e` that is unaware of faults. It uses its disk, clock and memory on request,
@@ -60,6 +61,7 @@ export const witness: System = {
     inspect: refuse,
   },
   settings: [],
+  traits: createTraits(),
   launch: {
     ports: [
       { name: 'client', port: 7000, reachedBy: 'clients' },

@@ -154,8 +154,8 @@ function assertIdentifiable({ name, file, simulation }: System): void {
   );
 }
 
-function assertSurvivable({ traits = {}, extensions }: System): void {
-  const { mustSurvive = [], isInMemory } = traits;
+function assertSurvivable({ traits, extensions }: System): void {
+  const { mustSurvive, isInMemory } = traits;
   const known = [...Object.values(nemeses), ...(extensions?.nemeses ?? [])]
     .filter(
       ({ effects, requires }) =>
@@ -165,7 +165,7 @@ function assertSurvivable({ traits = {}, extensions }: System): void {
     )
     .map(({ name }) => name);
   // A store in memory gets no kills unless it claims that its replicas keep the data.
-  if (isInMemory === true) known.push('kill');
+  if (isInMemory) known.push('kill');
   assertKnown(mustSurvive, known, 'faults in `mustSurvive` under which a node may otherwise exit');
 }
 

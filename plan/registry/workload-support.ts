@@ -70,7 +70,7 @@ export function adaptToWorkload(workload: Workload, system: System): System {
   const { planner } = getProcedure(workload);
   if (planner !== undefined) return planner.adaptSystem(system);
   const { name, operations } = workload;
-  if (name === 'kafka' && system.traits?.mayHoldOldKeys === true) return withUnusedLogs(system);
+  if (name === 'kafka' && system.traits.mayHoldOldKeys) return withUnusedLogs(system);
   if (name === kvScan.name || name === kvTxn.name) return withOrderedMaps(system);
   if (transactional.includes(name))
     return withTransactionKeys(withDerivedOperations(system, operations));

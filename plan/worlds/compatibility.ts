@@ -150,7 +150,7 @@ export function whyFaultUnsupported(
   ) {
     return 'only the bundled server has a monotonic clock that dtest can set; use wall-clock';
   }
-  if (system.traits?.hasNoLeader === true && needs.administers === 'leader')
+  if (system.traits.hasNoLeader && needs.administers === 'leader')
     return 'the system has no leader';
   return system.driver.administer === undefined && needs.administers !== undefined
     ? `the system has no API to change its members or its leader${system.file === undefined ? '' : `; add \`${fault}\` to its file`}`
@@ -158,13 +158,13 @@ export function whyFaultUnsupported(
 }
 
 function whyLeaderUnknown({ driver, traits, file }: System): string | null {
-  if (traits?.hasNoLeader === true) return 'the system has no leader';
+  if (traits.hasNoLeader) return 'the system has no leader';
   if (driver.reportsLeader !== false) return null;
   return `the system reports no leader${file === undefined ? '' : '; add `leader` to its file'}`;
 }
 
 function listRoutes(system: System): readonly StatementRoute[] {
-  return listStatementRoutes(system, system.traits?.roles?.flatMap(({ nodes }) => nodes) ?? []);
+  return listStatementRoutes(system, system.traits.roles?.flatMap(({ nodes }) => nodes) ?? []);
 }
 
 /** Why a fault cannot be injected into a cluster of this size, as a clause; null if it can. */

@@ -14,13 +14,13 @@ import { nemeses } from '../../nemesis/index.ts';
 export function whyFaultErasesMemory({ traits, extensions }: System, fault: string): string | null {
   const [kind = '', variant] = fault.split(':');
   const nemesis = nemeses[kind];
-  if (traits?.isInMemory !== true || nemesis === undefined) return null;
+  if (!traits.isInMemory || nemesis === undefined) return null;
   if (extensions?.nemeses?.some(({ name }) => name === kind) === true) return null;
   // A handover only delays the nodes of a system that may not be restarted.
   if (isHandover({ kind, variant: variant ?? '' })) return null;
   const reason = 'the system declares `inMemory`';
   if (kind === 'kill') {
-    if (traits.mustSurvive?.includes(kind) !== true)
+    if (!traits.mustSurvive.includes(kind))
       return `${reason}; if other nodes must keep the data of one that ends, add \`mustSurvive: ['kill']\``;
     return variant === 'majority' || variant === 'all'
       ? `${reason}, so only a minority may be killed`

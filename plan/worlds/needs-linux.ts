@@ -40,8 +40,8 @@ const pythonCommands = ['python', 'python3', '/usr/bin/python3'];
 /** Chooses the image in which a system's programs can run. Throws `UsageError` if its file must name one. */
 export function chooseImage(system: System): ImageSpec {
   const image = chooseProgramImage(system);
-  const { hasSetupCommands, startsProcessPerOperation } = system.traits ?? {};
-  if (hasSetupCommands !== true && startsProcessPerOperation !== true) return image;
+  const { hasSetupCommands, startsProcessPerOperation } = system.traits;
+  if (!hasSetupCommands && !startsProcessPerOperation) return image;
   // Command lines that were written on a Mac take its curl for granted.
   if (image.kind === 'bundled') return { kind: 'packages', packages: ['curl'] };
   return image.kind === 'packages' ? { ...image, packages: [...image.packages, 'curl'] } : image;
@@ -64,14 +64,14 @@ function chooseProgramImage(system: System): ImageSpec {
 
 /** Whether the simulator runs any program that dtest does not build, including Bash and Node.js. */
 export function needsNativeGuest(system: System): boolean {
-  const { hasSetupCommands, simulatesNodeJs } = system.traits ?? {};
-  return hasSetupCommands === true || simulatesNodeJs === true || hasNativePrograms(system);
+  const { hasSetupCommands, simulatesNodeJs } = system.traits;
+  return hasSetupCommands || simulatesNodeJs || hasNativePrograms(system);
 }
 
 /** Whether a node or the client is a program that dtest does not build. */
 function hasNativePrograms(system: System): boolean {
   const { launch, traits } = system;
-  const hasNativeClient = traits?.hasClientProcesses === true && launch.goClient === undefined;
+  const hasNativeClient = traits.hasClientProcesses && launch.goClient === undefined;
   return hasNativeClient || listNativeCommands(system).length > 0;
 }
 
@@ -81,7 +81,7 @@ export function listNativeCommands(system: System): (readonly string[])[] {
   const settings: Record<string, string> = {};
   for (const spec of system.settings) settings[spec.name] = defaultOf(spec, settings);
   const isBuilt = (id: string): boolean =>
-    (traits?.roles === undefined ? launch.go : launch.goByNode?.get(id)) !== undefined;
+    (traits.roles === undefined ? launch.go : launch.goByNode?.get(id)) !== undefined;
   return configureNodes(launch, nodeIds(getDefaultNodes(system)), settings)
     .filter(({ id }) => !isBuilt(id))
     .map((config) => launch.command(config, settings));

@@ -4,6 +4,7 @@ import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Json } from '../../core/json.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { System } from '../../core/system/system.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { OutageError, findUnusedKeys } from './unused-keys.ts';
 
 let nowMs = 0;
@@ -52,7 +53,11 @@ async function found(
     mayHoldOldKeys: true,
     ...changes,
   };
-  const system = { name: 'shop', driver: { operations, connect }, traits: { mayHoldOldKeys } };
+  const system = {
+    name: 'shop',
+    driver: { operations, connect },
+    traits: createTraits({ mayHoldOldKeys }),
+  };
   const { firstKey } = await findUnusedKeys({
     system: system as unknown as System,
     cluster: { nodes: [{ id: 'n1' }, { id: 'n2' }] } as unknown as Cluster,

@@ -111,18 +111,18 @@ export function shiftKey(key: Key, firstKey: number): Key {
  * in a database that outlives it, and only a key keeps dtest's data apart from what is there.
  */
 export function assertUpdatesHaveKeys(
-  { driver, traits = {} }: System,
+  { driver, traits }: System,
   world: WorldName,
   { operations, reads = ['read'] }: Pick<Workload, 'operations' | 'reads'>,
 ): void {
   const { hasRealProcesses, startsNodes } = worldTraits[world];
-  const startsEmpty = startsNodes && (traits.mayHoldOldKeys !== true || traits.isInMemory === true);
-  if (!hasRealProcesses || startsEmpty || traits.declaresKeys === true) return;
+  const startsEmpty = startsNodes && (!traits.mayHoldOldKeys || traits.isInMemory);
+  if (!hasRealProcesses || startsEmpty || traits.declaresKeys) return;
   driver.rehearseUpdates?.();
   // A new identifier replaces nothing. In an existing cluster, it would still lack the run's prefix.
   const harmless = startsNodes ? [...reads, 'generate'] : reads;
   const updates = operations.filter((op) => !harmless.includes(op));
-  if (!startsNodes && traits.hidesKeyUse === true && updates.length > 0) {
+  if (!startsNodes && traits.hidesKeyUse && updates.length > 0) {
     throw new UsageError(
       `expected \`hasKeys\` in the system file, because dtest cannot see whether a \`program\` client uses its keys, and ${updates.join(' and ')} could change data that dtest did not create. ` +
         'Set `hasKeys: true` if every operation acts only on its key. If the service has only one object, and dtest may destroy its content, set `hasKeys: false`',
@@ -144,7 +144,7 @@ export function assertUpdatesHaveKeys(
 export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
   const { system, cluster } = options;
   const unchecked = { readsAbsentKeys: false, isUnused: isNull };
-  if (system.traits?.mayHoldOldKeys !== true || cluster.keyPrefix !== undefined)
+  if (!system.traits.mayHoldOldKeys || cluster.keyPrefix !== undefined)
     return { ...unchecked, firstKey: 0 };
   const candidates = listCandidates(options);
   const [first = 0] = candidates;
@@ -170,7 +170,7 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
     if (value === undefined) return !readsAbsentKeys;
     return value === null || (await (learning ??= learnUnusedValue(options, through)))(value);
   };
-  const isThorough = readsAbsentKeys && system.traits.startsProcessPerOperation !== true;
+  const isThorough = readsAbsentKeys && !system.traits.startsProcessPerOperation;
   // Without a thorough search, only keys that tables rarely reach are safe.
   for (const firstKey of candidates.filter((key) => isThorough || key > 0)) {
     const keys = isThorough ? listSampledKeys(firstKey, options) : firstKeys;

@@ -199,7 +199,7 @@ async function perform(
   options: Work,
 ): Promise<Outcome> {
   const { recorder, concurrency, stage } = options;
-  const node = options.system.traits?.asksAllNodes === true ? undefined : worker.node.id;
+  const node = options.system.traits.asksAllNodes ? undefined : worker.node.id;
   const call = { process: worker.process, op: draw.op, node, stage };
   const invocation = recorder.invocation(call, draw.dueNs);
   source.update(invocation);
@@ -334,7 +334,7 @@ function toThrownOutcome(error: unknown): Outcome {
 
 /** Whether a proxy may be hiding that the worker's node is down. */
 function mayBeDown({ node, client, hadError }: Worker, { system }: WorkersOptions): boolean {
-  if (node.refusesConnections === undefined || system.traits?.asksAllNodes === true) return false;
+  if (node.refusesConnections === undefined || system.traits.asksAllNodes) return false;
   return client === undefined || hadError;
 }
 

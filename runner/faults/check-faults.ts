@@ -24,7 +24,7 @@ export async function runPreflight(
   { onNote }: RunListener,
 ): Promise<Test['nemeses']> {
   const { plan, system } = test;
-  const targets = listFaultableNodes({ nodes: plan.nodes, roles: system.traits?.roles });
+  const targets = listFaultableNodes({ nodes: plan.nodes, roles: system.traits.roles });
   const faultable = { ...cluster, nodes: cluster.nodes.filter(({ id }) => targets.includes(id)) };
   const nemeses = new Map(test.nemeses);
   for (const [kind, nemesis] of test.nemeses) {

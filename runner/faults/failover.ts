@@ -16,7 +16,7 @@ export interface FailoverContext {
   readonly signal: AbortSignal;
   /** The workload's read-only operations, if they are not called `read`. */
   readonly reads?: readonly string[] | undefined;
-  readonly traits?: SystemTraits | undefined;
+  readonly traits: SystemTraits;
 }
 
 /** The nodes that may be the one that accepts writes, the most likely first. */
@@ -81,7 +81,7 @@ export function rankWriters(
  */
 export function areWritersHidden({ traits }: Pick<FailoverContext, 'traits'>): boolean {
   const isHidden = ({ kind, hasClients }: Role): boolean => kind === 'quorum' && !hasClients;
-  return traits?.asksAllNodes === true || traits?.roles?.some(isHidden) === true;
+  return traits.asksAllNodes || traits.roles?.some(isHidden) === true;
 }
 
 interface IsolatedNode {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { disk } from '../../nemesis/disk.ts';
 import { kill } from '../../nemesis/kill.ts';
 import type { Observer } from '../observer.ts';
@@ -29,7 +30,7 @@ it.each([
       countShards: () => 0,
       members: () => undefined,
     } as unknown as Observer;
-    const context = { cluster, observer, traits: { fullRestart } };
+    const context = { cluster, observer, traits: createTraits({ fullRestart }) };
     expect(chooseFault(planned, nemesis, [], context)).toEqual(expected);
   },
 );
@@ -63,7 +64,7 @@ it.each<[string[], string[]]>([
     hasClients: true,
     hasFaults: true,
   }));
-  const context = { cluster: simulated, observer: idleObserver, traits: { roles } };
+  const context = { cluster: simulated, observer: idleObserver, traits: createTraits({ roles }) };
   const targets = Array.from({ length: 20 }, (_, draw) => {
     const aim = { ...planned, kind: 'disk', variant: 'full', draw };
     return (chooseFault(aim, disk, [], context) as Fault).targets;
@@ -79,7 +80,13 @@ it.each([
   (kinds, mayKill) => {
     const nemeses = new Map(kinds.map((each) => [each.name, each]));
     const aim = { ...planned, kind: 'disk', variant: 'sync-error' };
-    const context = { cluster, observer: idleObserver, nemeses, nodeKind: 'program' as const };
+    const context = {
+      cluster,
+      observer: idleObserver,
+      traits: createTraits(),
+      nemeses,
+      nodeKind: 'program' as const,
+    };
     expect(chooseFault(aim, disk, [], context)).toMatchObject({ data: { trouble: { mayKill } } });
   },
 );

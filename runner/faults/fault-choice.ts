@@ -43,9 +43,9 @@ export function chooseFault(
   const { cluster, observer, traits } = context;
   // A node that is still rejoining is no part of the majority, and such a cluster may never
   // recover from losing that.
-  const mustKeepMajority = traits?.fullRestart === false && aim.nodes === undefined;
+  const mustKeepMajority = !traits.fullRestart && aim.nodes === undefined;
   if (mustKeepMajority && hasRejoiningNode(context, active)) return 'must wait';
-  const topology = { nodes: cluster.nodes.length, roles: traits?.roles };
+  const topology = { nodes: cluster.nodes.length, roles: traits.roles };
   const move = followLeader(aim.leader, observer.leaders(), topology);
   const choose = aim.isScheduled === true ? chooseScheduled : chooseRandom;
   return choose(aim, nemesis, active, { ...context, move });
@@ -119,7 +119,7 @@ export function drawFault(
     hasRestarts: [...(nemeses?.values() ?? [])].some(restartsNodes),
     rng: rngOf(aim.draw, aim.variant),
   };
-  const scopes = listFaultScopes(aim, nemesis, { nodes, roles: traits?.roles, faulted, observer })
+  const scopes = listFaultScopes(aim, nemesis, { nodes, roles: traits.roles, faulted, observer })
     .map((scope) => ({ ...scope, nodes: scope.nodes.map(move) }))
     .map((scope) => ({
       ...scope,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { createFaultLoop } from './fault-loop.ts';
 import type { FaultLoopOptions } from './loop-options.ts';
@@ -50,6 +51,7 @@ function createLoop(faults: readonly Fault[], options: Partial<FaultLoopOptions>
     nemeses: new Map(faults.map(([nemesis]) => [nemesis.name, nemesis])),
     cluster,
     observer,
+    traits: createTraits(),
     clock: time.clock,
     recorder: createRecorder(noSink, time.clock, (event) => {
       if ('fault' in event) phases.push(`${event.fault} ${event.phase}`);

@@ -141,7 +141,7 @@ export class FaultSequence {
   /** The recorded run waited for such a node too, or the cluster would have lost its majority for good. */
   async #waitForRejoin(): Promise<void> {
     const { clock, cluster, signal, traits } = this.#options;
-    if (traits?.fullRestart !== false) return;
+    if (traits.fullRestart) return;
     const endNs = clock.nowNs() + getRestartTimeoutMs(cluster.world, traits) * 1e6;
     while (hasRejoiningNode(this.#options, this.#injector.listActive())) {
       if (isOver(signal) || clock.nowNs() > endNs) return;

@@ -41,7 +41,7 @@ export async function forceFailover(
   await waitUntil(planned.atMs, options);
   await waitOutStandstill(options);
   const nodes = cluster.nodes.map((node) => node.id);
-  const quorums = listFailoverRoles({ nodes: nodes.length, roles: options.traits?.roles });
+  const quorums = listFailoverRoles({ nodes: nodes.length, roles: options.traits.roles });
   const { candidates, isLeader } = await findWriters(
     quorums.flatMap((role) => role.nodes),
     options,

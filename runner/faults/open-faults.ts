@@ -121,7 +121,7 @@ export class OpenFaults {
     const nemesis = getNemesis(planned.kind, options);
     const updates = nemesis.selection?.interruptsUpdates && options.updates;
     const begun = this.#begun.get(planned.kind) ?? 0;
-    const isOfReplica = options.traits?.roles?.some(
+    const isOfReplica = options.traits.roles?.some(
       ({ name, kind }) => name === planned.role && kind === 'replicas',
     );
     // Every second fault has no preference, so that followers and standbys are hit too.
@@ -159,13 +159,13 @@ export class OpenFaults {
     const { cluster, observer, traits, findWriter } = this.#options;
     let leaders = observer.leaders();
     if (!observer.statusSamples.some((sample) => listLeaders(sample).length > 0)) {
-      const quorums = listFailoverRoles({ nodes: cluster.nodes.length, roles: traits?.roles });
+      const quorums = listFailoverRoles({ nodes: cluster.nodes.length, roles: traits.roles });
       const nodes = quorums.flatMap((role) => role.nodes);
       const writer = findWriter ? await findWriter() : findSoleWriter(nodes, this.#options);
       if (writer === undefined) return 'no leader';
       leaders = [writer];
     }
-    const role = traits?.roles?.find(({ name }) => name === planned.role);
+    const role = traits.roles?.find(({ name }) => name === planned.role);
     // A scheduled fault takes the leader even if that is cut off, and a follower is never the leader.
     const isUnrestricted = planned.isScheduled === true || planned.variant === 'follower';
     const faulted = listAffectedNodes(isUnrestricted ? [] : this.#injector.listActive());
@@ -196,7 +196,7 @@ export class OpenFaults {
     const { observer, traits } = this.#options;
     const isUnaimed = planned.variant === 'leader' && observer.leaders().length === 0;
     if (!isUnaimed || planned.needsLeader === true || this.#writer === undefined) return planned;
-    const role = traits?.roles?.find(({ name }) => name === planned.role);
+    const role = traits.roles?.find(({ name }) => name === planned.role);
     if (role?.nodes.includes(this.#writer) === false) return planned;
     return { ...planned, variant: 'one', nodes: [this.#writer] };
   }

@@ -50,7 +50,7 @@ export class Placement {
     const { cluster, traits } = this.#options;
     const rotate = followLeader(former, leaders, {
       nodes: cluster.nodes.length,
-      roles: traits?.roles,
+      roles: traits.roles,
     });
     const moved = active.filter(({ fault }) => this.#moved.has(fault));
     if (moved.length === 0) return rotate;
@@ -69,7 +69,7 @@ export class Placement {
     const { cluster, observer, recorder, traits } = this.#options;
     const isReported = observer.statusSamples.some((sample) => listLeaders(sample).length > 0);
     if (isReported || fault === undefined) return observer.leaders();
-    const roles = listRoles({ nodes: cluster.nodes.length, roles: traits?.roles });
+    const roles = listRoles({ nodes: cluster.nodes.length, roles: traits.roles });
     const peers = roles.find(({ nodes }) => nodes.includes(leader))?.nodes ?? [];
     const recent = recorder.since(Math.max(0, recorder.countEvents() - recentEvents));
     return rankWriters(recent, peers, this.#options).slice(0, 1);

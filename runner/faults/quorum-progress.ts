@@ -115,7 +115,7 @@ export class QuorumProgress {
     if (toStayDown !== undefined) return toStayDown;
     const [node = ''] = quorum;
     if (assessFailover(context, node) !== 'shown') return explainMissingFailover(context, node);
-    if (this.#hasServedWithNewNodes || test.system.traits?.leaderReports?.term === 'election')
+    if (this.#hasServedWithNewNodes || test.system.traits.leaderReports?.term === 'election')
       return undefined;
     return {
       reason: 'it had not yet served after a handover',

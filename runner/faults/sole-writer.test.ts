@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { HistoryEvent } from '../../core/history/event.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import type { Recorder } from '../recorder.ts';
 import { findSoleWriter } from './sole-writer.ts';
 
@@ -22,7 +23,10 @@ function findIn(words: string): string | undefined {
     };
   });
   const recorder = { countEvents: () => events.length, since: (at: number) => events.slice(at) };
-  return findSoleWriter(['n1', 'n2', 'n3'], { recorder: recorder as unknown as Recorder });
+  return findSoleWriter(['n1', 'n2', 'n3'], {
+    recorder: recorder as unknown as Recorder,
+    traits: createTraits(),
+  });
 }
 
 it.each([

@@ -13,7 +13,7 @@ const pollMs = 100;
  */
 export function withStartOrder(nemesis: Nemesis, context: RunContext): Nemesis {
   const { plan, system } = context.test;
-  const stages = listStartStages({ nodes: plan.nodes, roles: system.traits?.roles });
+  const stages = listStartStages({ nodes: plan.nodes, roles: system.traits.roles });
   return {
     ...nemesis,
     async heal(fault, cluster) {

@@ -98,7 +98,7 @@ export async function waitForTraffic(
   const countCompleted = (): number =>
     recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
   const wanted = countCompleted() + minImpairedOperations;
-  const hasRivals = traits?.roles?.some(({ name, nodes }) => name === role && nodes.length > 1);
+  const hasRivals = traits.roles?.some(({ name, nodes }) => name === role && nodes.length > 1);
   const isTooShort = (): boolean =>
     selection?.interruptsUpdates === 'suspends'
       ? hasRivals === true && updates?.awaitsRival() === true
@@ -129,7 +129,7 @@ export function isTooEarlyForOutage(
 ): boolean {
   const { hasRealProcesses } = worldTraits[cluster.world];
   if (healed === undefined || isScheduled === true || !hasRealProcesses) return false;
-  const servers = listRoles({ nodes: cluster.nodes.length, roles: traits?.roles }).flatMap((role) =>
+  const servers = listRoles({ nodes: cluster.nodes.length, roles: traits.roles }).flatMap((role) =>
     role.kind === 'server' ? role.nodes : [],
   );
   const isServer = listStoppedNodes(chosen).some(

@@ -7,7 +7,7 @@ import type { Test } from '../test.ts';
 export function listViolatedAssumptions({ plan, nemeses, system }: Test): readonly string[] {
   const kinds = new Set(plan.faults.map(({ kind }) => kind));
   const clauses = [...kinds].flatMap((kind) => {
-    if (system.traits?.mustSurvive?.includes(kind) === true) return [];
+    if (system.traits.mustSurvive.includes(kind)) return [];
     const clause =
       nemeses.get(kind)?.effects?.violatesAssumption ??
       system.constraints?.violatedAssumption?.(kind, plan.settings) ??

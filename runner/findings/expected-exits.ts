@@ -3,7 +3,7 @@ import type { Declarations, ProcessFailure } from './observation.ts';
 
 /** Lists the process exits that the system or the plan declares as expected. */
 export function listExpectedExits({ plan, system }: Declarations): string[] {
-  return [...(system.traits?.expectedExits ?? []), ...(plan.expectedExits ?? [])].map(String);
+  return [...system.traits.expectedExits, ...(plan.expectedExits ?? [])].map(String);
 }
 
 /**

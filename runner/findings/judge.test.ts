@@ -1,6 +1,7 @@
 // cspell:ignore SEGV
 import { expect, it } from 'vitest';
 import type { SystemTraits } from '../../core/system/system.ts';
+import { type Declared, createTraits } from '../../core/system/defaults.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { createWindow } from '../testing/circumstances.ts';
 import { observeExit } from '../testing/crashes.ts';
@@ -11,7 +12,7 @@ import type { Observation } from './observation.ts';
 function judgeUnder(
   seen: Observation,
   windows: FaultWindow[],
-  traits: SystemTraits,
+  traits: Declared<SystemTraits>,
   isSimulated: boolean,
 ) {
   const plan = {
@@ -19,7 +20,7 @@ function judgeUnder(
     settings: {},
     ...(isSimulated && { hasOpaqueNodes: true as const }),
   };
-  return judge(seen, { plan, system: { traits }, nemeses, windows });
+  return judge(seen, { plan, system: { traits: createTraits(traits) }, nemeses, windows });
 }
 
 const crash = observeExit().seen;

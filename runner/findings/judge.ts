@@ -30,6 +30,7 @@ import type {
 } from './observation.ts';
 import type { Exemption } from '../waivers.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 
 const violation: Judgment = { status: 'violation' };
 const doubt = (remedy: string): Judgment => ({ status: 'doubt', remedy });
@@ -37,7 +38,7 @@ const excuse = (event: string): Judgment => ({ status: 'excused', excuse: event 
 
 const noCircumstances: Circumstances = {
   plan: { world: 'local', settings: {} },
-  system: {},
+  system: { traits: createTraits() },
   nemeses: new Map(),
   windows: [],
 };
@@ -134,7 +135,7 @@ function judgeProcessFailure(seen: ProcessFailure, circumstances: Circumstances)
   const explained = judgments.find(({ status }) => status === 'excused') ?? judgments.at(-1);
   if (explained !== undefined) return explained;
   if (seen.interference !== undefined) return doubt(seen.interference);
-  if (seen.code === 0 && seen.manner === 'exit' && circumstances.system.traits?.mayBeAskedToExit)
+  if (seen.code === 0 && seen.manner === 'exit' && circumstances.system.traits.mayBeAskedToExit)
     return doubt('if a request is meant to shut it down, list that in `api.without`');
   return seen.wasNotRetried === true && seen.manner !== 'defect'
     ? doubt('dtest run shows whether it starts later')
@@ -228,7 +229,7 @@ function doubtUnnamedError(event: string): Judgment {
 }
 
 export function mustSurviveDisk({ system }: Declarations): boolean {
-  return system.traits?.mustSurvive?.includes('disk') === true;
+  return system.traits.mustSurvive.includes('disk');
 }
 
 function advise({ fault }: Pick<FaultWindow, 'fault'>): string {
@@ -277,7 +278,7 @@ function excuseByLostData(
  */
 function judgeTwoLeaders(seen: TwoLeaders, { system }: Circumstances): Judgment {
   const { hasCommitted, areClaimsNew, signOfLag } = seen;
-  const declared = system.traits?.leaderReports?.term;
+  const declared = system.traits.leaderReports?.term;
   if (declared === 'election') return violation;
   if (hasCommitted && (areClaimsNew || declared === 'last-entry')) return violation;
   if (!hasCommitted && signOfLag !== undefined) return excuse(signOfLag);
@@ -294,7 +295,7 @@ function judgeDivergence(
   { isLasting, signOfLag }: Divergence,
   { system }: Circumstances,
 ): Judgment {
-  if (isLasting || system.traits?.leaderReports?.hash === 'exact') return violation;
+  if (isLasting || system.traits.leaderReports?.hash === 'exact') return violation;
   if (signOfLag !== undefined) return excuse(signOfLag);
   return doubt(
     "declare whether the hash is read together with its index, with `leaderReports: { hash: 'exact' }` or 'approximate'",
@@ -440,7 +441,7 @@ function findReasonToStayDown(
   const destructive = faults.find(destroysData);
   if (destructive !== undefined) return describeAssumption(destructive);
   const last = faults.at(-1);
-  return last !== undefined && system.traits?.needsOperator === true
+  return last !== undefined && system.traits.needsOperator
     ? `it followed ${nameFault(last)}, and the system declares \`needsOperator\``
     : undefined;
 }
@@ -461,7 +462,7 @@ function listFaults(
     const { fault, activeNs, healNs, hasChangedFilesAtEnd } = window;
     const beginNs = (hasChangedFilesAtEnd === true ? healNs : undefined) ?? window.beginNs;
     if (activeNs === undefined || beginNs > untilNs) return [];
-    if (system.traits?.mustSurvive?.includes(fault) === true) return [];
+    if (system.traits.mustSurvive.includes(fault)) return [];
     const { effects, requires } = nemeses.get(fault) ?? {};
     const assumption =
       effects?.violatesAssumption ??

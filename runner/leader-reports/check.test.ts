@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LeaderReports } from '../../core/cluster/node-status.ts';
 import { rngOf } from '../../core/math/rng.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { judge } from '../findings/judge.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { renderExplanationSection } from '../../reports/explanation/section.ts';
@@ -46,7 +47,7 @@ function judgePolls(
   for (const poll of polls) log.add(poll);
   const circumstances = {
     plan: { world: 'local' as const, settings: {} },
-    system: { traits: { leaderReports } },
+    system: { traits: createTraits({ leaderReports }) },
     nemeses: new Map(),
     windows: [],
   };

@@ -32,9 +32,7 @@ function isLeftToInvariants(plan: Test['plan'], driver: Test['system']['driver']
 export function createReportLog({ plan, system: { driver, traits } }: Test): ReportLog | undefined {
   const { reportsLeader = false } = driver;
   if (isLeftToInvariants(plan, driver)) return undefined;
-  return (traits?.hasUniqueTerms ?? reportsLeader)
-    ? new ReportLog(traits?.leaderReports)
-    : undefined;
+  return (traits.hasUniqueTerms ?? reportsLeader) ? new ReportLog(traits.leaderReports) : undefined;
 }
 
 /**
@@ -178,7 +176,5 @@ async function isDurable({ test, cluster, observer }: RunContext): Promise<boole
   const persists = observer.statusSamples.flatMap(({ statuses }) =>
     Object.values(statuses).flatMap((status) => status?.counters?.walPersists ?? []),
   );
-  return persists.length > 0
-    ? persists.some((count) => count > 0)
-    : test.system.traits?.fullRestart !== false;
+  return persists.length > 0 ? persists.some((count) => count > 0) : test.system.traits.fullRestart;
 }

@@ -89,7 +89,7 @@ const maskedMatch: LogPattern = {
 /** Lists the user's `logViolations`. */
 export function listDeclaredPatterns({ plan, system }: Declarations): readonly LogPattern[] {
   return [
-    ...(system.traits?.logViolations ?? []),
+    ...system.traits.logViolations,
     ...(plan.logViolations ?? []).map((source) => new RegExp(source)),
   ].map((expression) => ({ name: `match of ${String(expression)}`, expression }));
 }

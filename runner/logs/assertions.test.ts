@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { listFaultWindows } from '../faults/fault-windows.ts';
 import { historyOf } from '../../core/history/history.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { nemeses } from '../testing/finished-run.ts';
 import { checkExcerpts } from './analyze.ts';
 import { parseAssertion } from './assertions.ts';
@@ -53,7 +54,7 @@ it.each(['1.250000', '-0.250000'])(
     ];
     const declarations = {
       plan: { world: 'sim', settings: {}, hasOpaqueNodes: true },
-      system: {},
+      system: { traits: createTraits() },
     } as const;
     const excerpt = new LogExcerpt(declarations, 5000);
     for (const line of lines) excerpt.add(`${time} | ${line}\n`);

@@ -1,10 +1,17 @@
 import { expect, it } from 'vitest';
 import { planBundled } from '../../commands/testing/plans.ts';
 import { checkExcerpts } from './analyze.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 
 async function judgeLog(log: string, expectedExits: string[] = [], wentDown: string[] = []) {
   const plan = { ...planBundled({ nemesis: 'none' }), expectedExits };
-  const options = { plan, system: {}, windows: [], crashes: [], wentDown } as never;
+  const options = {
+    plan,
+    system: { traits: createTraits() },
+    windows: [],
+    crashes: [],
+    wentDown,
+  } as never;
   const { verdicts } = await checkExcerpts(new Map([['n1', `started\n${log}\nserving`]]), options);
   return verdicts.flatMap(({ findings = [] }) => findings.map(({ status }) => status));
 }
@@ -58,7 +65,12 @@ it('`expectedExits` accepts one', async () => {
 
 it('a panic that a Rust program survives is quoted with its message', async () => {
   const log = "thread 'worker' (9) panicked at src/db.rs:2:3:\nnot implemented\nserving";
-  const options = { plan: planBundled({ nemesis: 'none' }), system: {}, windows: [], crashes: [] };
+  const options = {
+    plan: planBundled({ nemesis: 'none' }),
+    system: { traits: createTraits() },
+    windows: [],
+    crashes: [],
+  };
   const { verdicts } = await checkExcerpts(new Map([['n1', log]]), options as never);
   const summaries = verdicts.flatMap((each) => [each, ...(each.findings ?? [])]);
   expect(summaries.map(({ summary }) => summary)).toEqual(

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { planBundled } from '../../commands/testing/plans.ts';
 import { createSourceReader } from '../../core/host/source-lines.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { observeExit } from '../testing/crashes.ts';
 import { checkExcerpts } from './analyze.ts';
 import { LogExcerpt } from './excerpt.ts';
@@ -20,7 +21,7 @@ async function judgeLog(log: string, files: Record<string, string> = {}, crashes
     mkdirSync(dirname(join(project, name)), { recursive: true });
     writeFileSync(join(project, name), text);
   }
-  const system = { readSourceLine: createSourceReader([project]) };
+  const system = { traits: createTraits(), readSourceLine: createSourceReader([project]) };
   const options = { plan, system, windows: [], crashes } as never;
   const { verdicts } = await checkExcerpts(new Map([['n1', log]]), options);
   return verdicts.flatMap(({ findings = [] }) => findings);
@@ -142,7 +143,7 @@ describe("a detector's report", () => {
 
   it.each([1, 500])('with %i calls is kept from the beginning of a long log', async (calls) => {
     const deep = goFrames('main.get kv/main.go:1').repeat(calls);
-    const excerpt = new LogExcerpt({ plan, system: {} }, 50_000);
+    const excerpt = new LogExcerpt({ plan, system: { traits: createTraits() } }, 50_000);
     const log = goRace(deep, goFrames('main.put kv/main.go:2')) + 'serving\n'.repeat(20_000);
     for (const line of `${'serving\n'.repeat(11_000)}${log}`.split('\n')) excerpt.add(`${line}\n`);
     const text = excerpt.finish();

@@ -3,12 +3,13 @@ import { expect, it } from 'vitest';
 import { checkExcerpts } from './analyze.ts';
 import { LogExcerpt } from './excerpt.ts';
 import { findUncaughtExceptions } from './uncaught-exceptions.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 
 const plan = { world: 'local' as const, settings: {}, logViolations: ['ledger is off'] };
 const maxLength = 5000;
 
 function reduce(log: string, chunkLength = 1000) {
-  const excerpt = new LogExcerpt({ plan, system: {} }, maxLength);
+  const excerpt = new LogExcerpt({ plan, system: { traits: createTraits() } }, maxLength);
   for (let at = 0; at < log.length; at += chunkLength) excerpt.add(log.slice(at, at + chunkLength));
   return { text: excerpt.finish(), hasOverflowed: excerpt.hasOverflowed };
 }
@@ -65,7 +66,10 @@ it.each([5000, 16_380, 90_000])('a match at column %i of an endless line is kept
 });
 
 it('a line that matches a declared pattern only before it is masked is still a violation', async () => {
-  const declarations = { plan: { ...plan, logViolations: ['session=\\w+ expired'] }, system: {} };
+  const declarations = {
+    plan: { ...plan, logViolations: ['session=\\w+ expired'] },
+    system: { traits: createTraits() },
+  };
   const excerpt = new LogExcerpt(declarations);
   excerpt.add('session=k3Xp9 opened\nsession=k3Xp9 expired\n');
   const text = excerpt.finish();

@@ -11,6 +11,7 @@ import { createSourceReader } from '../../core/host/source-lines.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { observeExit } from '../testing/crashes.ts';
 import { type ObservedCrash, checkCrashes } from '../verdict/crashes.ts';
 import { checkExcerpts } from './analyze.ts';
@@ -33,7 +34,7 @@ async function runProgram(
 
 /** Judges the log of a node that has stayed up. */
 async function judgeLog(log: string): Promise<RunFinding[]> {
-  const system = { readSourceLine: createSourceReader([cwd]) };
+  const system = { traits: createTraits(), readSourceLine: createSourceReader([cwd]) };
   const options = { plan: planBundled({ nemesis: 'none' }), system, windows: [], crashes: [] };
   const { verdicts } = await checkExcerpts(new Map([['n1', log]]), options as never);
   return verdicts.flatMap(({ findings = [] }) => findings);

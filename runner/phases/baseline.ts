@@ -91,11 +91,11 @@ async function checkEachNode(
   { system, workload, plan }: Test,
 ): Promise<Problem | null> {
   if (visibility === undefined || session.clients.length < 2) return null;
-  if (system.traits?.asksAllNodes === true) return null;
+  if (system.traits.asksAllNodes) return null;
   // Every node that serves the read of a key must have that key, also if it is only a replica.
   const isCluster =
     mustJoin(visibility, plan) || (workload.probe !== undefined && session.usesKeys());
-  const lagMs = Math.max(readDeadlineMs, system.traits?.startTimeoutMs ?? 0);
+  const lagMs = Math.max(readDeadlineMs, system.traits.startTimeoutMs ?? 0);
   const last = (await traceUpdates(visibility, session, isCluster ? lagMs : 0)).at(-1);
   const { update, lookup } = visibility;
   if (last?.kind === 'lost') {
@@ -115,7 +115,7 @@ export function createNotReadyVerdict(
   why: string,
   { system, plan }: Pick<Test, 'system' | 'plan'>,
 ): Verdict {
-  const hasBackend = system.traits?.roles?.some(({ hasClients }) => !hasClients) === true;
+  const hasBackend = system.traits.roles?.some(({ hasClients }) => !hasClients) === true;
   const aboutRoles =
     hasBackend && system.driver.reportsLeader === true
       ? '. If a role takes no part in the election, move `leader` into the roles that do'
@@ -130,7 +130,7 @@ export function createNotReadyVerdict(
 
 function toVerdict(system: Test['system'], problem: Problem, plan: Test['plan']): Verdict {
   const { what, exchanges, isMisread = false } = problem;
-  const advice = system.traits?.baselineAdvice ?? problem.advice;
+  const advice = system.traits.baselineAdvice ?? problem.advice;
   const quoted = exchanges.slice(0, maxQuoted).map(formatExchange).join('; ');
   const conditions = !isMisread && getNodeKind(plan) === 'program' && plan.conditions;
   // A campaign groups seeds by the text outside parentheses, and truncates its end.

@@ -246,7 +246,7 @@ class Reading {
    */
   #isRequired({ written }: KeyRead): boolean {
     const { test, readsAbsentKeys } = this.#context;
-    if (written === 'ok' || test.system.traits?.mayHoldOldKeys !== true) return true;
+    if (written === 'ok' || !test.system.traits.mayHoldOldKeys) return true;
     return written === 'info' && readsAbsentKeys;
   }
 

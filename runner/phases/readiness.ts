@@ -68,18 +68,18 @@ async function waitUntilSettled(
   cluster: Cluster,
   { signal, onUnready, onStandbysPresumed }: ReadinessListener,
 ): Promise<void> {
-  const hasLeader = system.traits?.hasNoLeader !== true;
-  const timeoutMs = system.traits?.startTimeoutMs ?? defaultStartTimeoutMs;
+  const hasLeader = !system.traits.hasNoLeader;
+  const timeoutMs = system.traits.startTimeoutMs ?? defaultStartTimeoutMs;
   const startNs = clock.nowNs();
   const nowNs = (): number => clock.nowNs() - startNs;
-  const { traits = {} } = system;
+  const { traits } = system;
   await using observer = observe({
     cluster,
     system,
     clock,
     nowNs,
     intervalMs: pollIntervalMs,
-    presumesStandbys: traits.needsBaseline === true,
+    presumesStandbys: traits.needsBaseline,
   });
   let primaryReadyNs: number | undefined;
   for (;;) {
@@ -120,10 +120,9 @@ async function waitUntilSettled(
       );
       const Failure = leaders.length > 1 ? SeveralLeaders : NotReady;
       const aboutStandbys = primaryReadyNs === undefined ? '' : `; ${adviceOnStandbys}`;
-      const advice =
-        system.traits?.needsBaseline !== true
-          ? ''
-          : `${aboutStandbys}; if they need longer, set \`startTimeoutMs\` in the system file`;
+      const advice = !system.traits.needsBaseline
+        ? ''
+        : `${aboutStandbys}; if they need longer, set \`startTimeoutMs\` in the system file`;
       throw new Failure(
         `expected every node to ${wanted} within ${seconds} s of the start, got: ${output}${advice}`,
       );
@@ -160,7 +159,7 @@ export async function waitForRecovery(
   const { test, cluster, recorder, observer } = context;
   const { traits } = test.system;
   const startNs = recorder.nowNs();
-  const hasLeader = traits?.hasNoLeader !== true;
+  const hasLeader = !traits.hasNoLeader;
   const isBack = mayLoseNodes(context) ? isSettledByMajority : isSettled;
   const last = await waitForStep(context, {
     async findMissing({ deadline }) {

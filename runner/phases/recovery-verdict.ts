@@ -20,7 +20,7 @@ export function createRecoveryVerdict(context: RunContext, results: CheckResults
   const { resumed, reads, restarted, settling } = results;
   const { plan, system } = context.test;
   const seconds = Math.round(resumed.allowedMs / 1000);
-  const namesNodes = system.traits?.asksAllNodes !== true;
+  const namesNodes = !system.traits.asksAllNodes;
   // A shrunk plan may send too few operations to show that one kind cannot succeed.
   const failing = resumed.failing.filter(
     ({ isPersistent }) => isPersistent || plan.operations === undefined,

@@ -53,7 +53,7 @@ export function createRunControl(
         .then(() => observer.look())
         .catch(() => undefined),
     mayRestartMajority: async () =>
-      system.traits?.fullRestart !== false &&
+      system.traits.fullRestart &&
       cluster.restartObstacle === undefined &&
       (await mustKeepDataOnDisk({ test, cluster })),
     waitForProgress: (cut, over) => progress.wait(cut, over),
@@ -83,7 +83,7 @@ export function createFreshReads(
   const { plan, workload, system, clock, nemeses } = test;
   const isNeeded =
     getNodeKind(plan) === 'real' &&
-    system.traits?.asksAllNodes !== true &&
+    !system.traits.asksAllNodes &&
     plan.faults.some(({ kind }) => blocksPeers(nemeses, kind));
   if (!isNeeded) return undefined;
   return new FreshReads(source, {

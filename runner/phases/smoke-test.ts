@@ -108,7 +108,7 @@ export function openSmokeSession(options: SmokeOptions): OpenSession {
   const processes = Array.from({ length: 2 * nodes }, (_, worker) => firstProcess + worker);
   let errors = 0;
   // Nodes may be ready long before the first update passes through them, as those of a stream processor are.
-  const startEndNs = clock.nowNs() + (system.traits?.startTimeoutMs ?? 0) * 1e6;
+  const startEndNs = clock.nowNs() + (system.traits.startTimeoutMs ?? 0) * 1e6;
 
   const sendAs = async (worker: number, op: Op): Promise<Outcome> => {
     const node = workers.nodeOf(worker);
@@ -116,7 +116,7 @@ export function openSmokeSession(options: SmokeOptions): OpenSession {
     const call = {
       op,
       process,
-      node: system.traits?.asksAllNodes === true ? undefined : node,
+      node: system.traits.asksAllNodes ? undefined : node,
       stage: 'baseline',
     } as const;
     const sent = { ...op, key: shiftKey(op.key ?? 0, firstKey) };

@@ -35,7 +35,7 @@ export async function detectSplitBrain(
   const { system, plan, clock } = test;
   const mustElectOne =
     system.driver.reportsLeader === true &&
-    system.traits?.mayKeepFormerLeader !== true &&
+    !system.traits.mayKeepFormerLeader &&
     listViolatedAssumptions(test).length === 0;
   if (!mustElectOne) return undefined;
   const settleMs = plan.checkerOptions?.settleMs ?? defaultDeadlineMs;

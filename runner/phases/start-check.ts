@@ -141,7 +141,7 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
         return { notReady: `a node did not start after ${interruptedStart}` };
       if (error instanceof Error) error.message += `; before that, ${interruptedStart}`;
     }
-    if (error instanceof NotReady && system.traits?.needsBaseline === true) {
+    if (error instanceof NotReady && system.traits.needsBaseline) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message, test) };
     }
     if (getNodeKind(plan) === 'program' && !hasExited && error instanceof Error)
@@ -157,8 +157,7 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
   const hasNoBaseline =
     mayHaveOneObject(test) ||
     ((hasCustomGenerator === true || mayKeepOwnObject) && (probe ?? smokeTest) === undefined);
-  if (system.traits?.needsBaseline !== true || hasNoBaseline)
-    return { notReady: null, presumesStandbys };
+  if (!system.traits.needsBaseline || hasNoBaseline) return { notReady: null, presumesStandbys };
   say('baseline: testing the client and the cluster without faults');
   const { verdict, events, successes } = await runBaseline(test, cluster, startListener);
   const notReady = verdict.valid === 'unknown' ? verdict.summary : null;

@@ -22,7 +22,7 @@ export async function mustKeepDataOnDisk({
   test: { system },
   cluster,
 }: Pick<RunContext, 'test' | 'cluster'>): Promise<boolean> {
-  if (system.launch.isUserProgram === true) return system.traits?.isInMemory !== true;
+  if (system.launch.isUserProgram === true) return !system.traits.isInMemory;
   return storesData(cluster);
 }
 
@@ -45,8 +45,8 @@ export async function findExemptionFromRestarts(
   if (workload.finalReads === undefined) return { reason: 'the workload has no keys to read' };
   // A node may then lag after its restart.
   if (plan.checkerOptions?.settleMs !== undefined) return { reason: 'the guarantee is eventual' };
-  if (system.traits?.isInMemory === true) return { reason: 'the system declares `inMemory`' };
-  if (system.traits?.fullRestart === false)
+  if (system.traits.isInMemory) return { reason: 'the system declares `inMemory`' };
+  if (!system.traits.fullRestart)
     return {
       reason: 'the system declares `fullRestart: false`',
       remedy: 'remove that declaration',

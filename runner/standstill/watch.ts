@@ -73,7 +73,7 @@ export class StandstillWatch {
       const nowNs = recorder.nowNs();
       if (found === undefined) {
         // The bundled systems are measured most often, and reading their logs would disturb that.
-        if (nowNs < sampleNs || test.system.traits?.needsBaseline !== true) continue;
+        if (nowNs < sampleNs || !test.system.traits.needsBaseline) continue;
         await earlyLogs.take();
         sampleNs = nowNs + Math.max(minSampleIntervalNs, nowNs / 4);
         continue;

@@ -1,6 +1,7 @@
 // A short notation for the faults and the declarations under which something is judged.
 import type { NodeKind } from '../../core/cluster/world-traits.ts';
 import type { System, SystemTraits } from '../../core/system/system.ts';
+import { type Declared, createTraits } from '../../core/system/defaults.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
 import { nemeses } from './finished-run.ts';
@@ -24,7 +25,7 @@ export function withoutEffect({ activeNs: _, ...window }: FaultWindow): FaultWin
   return window;
 }
 
-export interface Setting extends SystemTraits {
+export interface Setting extends Declared<SystemTraits> {
   readonly faults?: readonly (string | FaultWindow)[];
   /** Default: `real`. */
   readonly nodeKind?: NodeKind;
@@ -51,7 +52,7 @@ export function createCircumstances(setting: Setting = {}): Circumstances {
       settings: {},
       ...(nodeKind === 'program' && { hasOpaqueNodes: true }),
     },
-    system: { traits, ...(constraints && { constraints }) },
+    system: { traits: createTraits(traits), ...(constraints && { constraints }) },
     nemeses: declarations,
     windows: faults.map((each) => (typeof each === 'string' ? parseWindow(each) : each)),
   };

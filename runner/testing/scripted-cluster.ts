@@ -8,9 +8,10 @@ import type { Cluster, Link } from '../../core/cluster/cluster.ts';
 import { type Op, type OpEvent, type Outcome, isFaultEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { Plan } from '../../core/run/run.ts';
-import type { NodeStatus, System } from '../../core/system/system.ts';
+import type { NodeStatus, System, SystemTraits } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import type { World, WorldOptions } from '../../core/cluster/world.ts';
+import { type Declared, createTraits } from '../../core/system/defaults.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { executeTest } from '../execute.ts';
 import { noSink } from '../recorder.ts';
@@ -49,7 +50,7 @@ export interface Script {
   readonly controlLostMs?: number;
   /** Interrupts the run, as Ctrl-C does. */
   readonly signal?: AbortSignal;
-  readonly system?: Partial<System>;
+  readonly system?: Partial<Omit<System, 'traits'>> & { readonly traits?: Declared<SystemTraits> };
   /** Default: the history stays in the heap. */
   readonly paging?: EventSink['paging'];
   /** Default: never. */
@@ -160,9 +161,9 @@ export async function runScript(
         }),
     },
     settings: [],
-    traits: { defaultNodes: 3, needsBaseline: true },
     launch: bundled.launch,
     ...script.system,
+    traits: createTraits(script.system?.traits ?? { defaultNodes: 3, needsBaseline: true }),
   };
   const parts = { workload, system: adaptToWorkload(workload, system) };
   const choices = { ...defaultRunOptions, seed: 1, concurrency: 3, ...options };

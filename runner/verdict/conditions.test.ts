@@ -4,6 +4,7 @@ import { listOperationEvidence } from './evidence.ts';
 import { historyOf } from '../../core/history/history.ts';
 import { listRoles } from '../../core/system/roles.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import type { Execution } from '../execution.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { finishPhase, unfinished } from '../phases/outcomes.ts';
@@ -52,7 +53,7 @@ function decideAfter({
   const stats = computeRunStats(execution.history, execution.mainEndNs, 0);
   return decideRun({
     nemeses,
-    circumstances: { plan, nemeses, system: {}, windows },
+    circumstances: { plan, nemeses, system: { traits: createTraits() }, windows },
     plan,
     faults,
     historyVerdict,

@@ -19,6 +19,7 @@ import { findAnomalyBeforeGap } from './simulator-limits.ts';
 import { describeDivergence } from './divergence.ts';
 import type { NodeLog } from '../../checkers/log-patterns.ts';
 import { type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { listFaultWindows } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
 import { warnOfIgnoredFields } from '../leader-reports/ignored-fields.ts';
@@ -42,7 +43,7 @@ export async function evaluateRun(
   checker: Checker,
   {
     nemeses,
-    system = {},
+    system = { traits: createTraits() },
     logs = [],
     unsupported = [],
     asked = [],

@@ -3,6 +3,7 @@ import type { HistoryEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import type { Plan } from '../../core/run/run.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import type { Execution } from '../execution.ts';
 import { type RecoveryPhase, finishPhase } from '../phases/outcomes.ts';
 import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';
@@ -44,7 +45,7 @@ function evaluate(
   return checkLiveness({ ...plan, ...changed }, execution, {
     plan,
     nemeses,
-    system: {},
+    system: { traits: createTraits() },
     windows: listFaultWindows(execution.history),
   });
 }

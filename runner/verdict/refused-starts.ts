@@ -38,7 +38,7 @@ export function findRefusedStarts(
 function mustStart(incarnation: IncarnationSpan, { system, windows }: Circumstances): boolean {
   return windows.some(
     (window) =>
-      system.traits?.mustSurvive?.includes(window.fault) === true &&
+      system.traits.mustSurvive.includes(window.fault) &&
       window.targets.includes(incarnation.node) &&
       overlaps(window, incarnation),
   );

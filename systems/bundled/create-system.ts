@@ -21,6 +21,7 @@ import type {
 } from '../../core/system/system.ts';
 import { transportSetting, defaultTransport } from '../../core/system/transport.ts';
 import { messageOf } from '../../core/message-of.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { clientStallSetting, createStallTimer } from '../client-stalls.ts';
 import { bugSetting } from '../bug-setting.ts';
 import { clientBugs } from '../bugs/client-bugs.ts';
@@ -101,7 +102,7 @@ export function createBundledSystem(options: BundledOptions): System {
       usesServerClockAndDisk: true,
       command: (place, chosen) => buildCommand(name, place, chosen),
     },
-    traits: {
+    traits: createTraits({
       scaleDefaults: (rttMs) => scaleDefaults(store.settings, rttMs),
       // A planted bug may skip the sync.
       getDurability: ({ bug = 'none' }) => (bug === 'none' ? 'synced' : undefined),
@@ -110,7 +111,7 @@ export function createBundledSystem(options: BundledOptions): System {
       leaderReports: { term: 'election' },
       targetsLeaderFirst: store.hasNoLeader !== true,
       ...(defaultNodes === undefined ? {} : { defaultNodes }),
-    },
+    }),
   };
 }
 

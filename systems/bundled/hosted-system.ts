@@ -1,5 +1,6 @@
 import type { SimulatedSystemDefinition } from '../../bundled/protocols/custom/define-protocol.ts';
 import type { PortSpec, SimulationSupport, System } from '../../core/system/system.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { hashSourceFile } from '../custom/source-file.ts';
 import { createRespClient } from '../resp/client.ts';
 import { toInvocation } from '../resp/invocations.ts';
@@ -58,13 +59,13 @@ export function createHostedSystem(definition: Definition, path: string, hosting
       inspect: inspectNode,
       reportsLeader: definition.status !== undefined,
     },
-    traits: {
+    traits: createTraits({
       defaultNodes: nodes,
       statesNodes: definition.nodes !== undefined,
       hasNoLeader: definition.status === undefined,
       // `status` reads a node's state between two of its steps.
       leaderReports: { term: 'election' },
-    },
+    }),
     extensions: { workloads },
     settings: describeSettings(name, definition),
     simulation: hosting.simulation,

@@ -145,7 +145,7 @@ describe('roles', () => {
     });
     expect(launch.command(createConfig('n2'), {})).toEqual(['store']);
     expect(launch.command(createConfig('n3'), {})).toEqual(['gateway', '10.9.0.1', '10.9.0.2']);
-    expect(traits?.defaultNodes).toBe(3);
+    expect(traits.defaultNodes).toBe(3);
     expect(constraints?.checkSettings?.({}, ['n1', 'n2'])).toContain('got --nodes 2');
   });
 
@@ -156,7 +156,7 @@ describe('roles', () => {
       client,
       roles: { gateway: { nodes: 1 }, store: { nodes: ['meta'], leader: () => 'meta' } },
     });
-    expect(system.traits?.roles?.map(({ nodes }) => nodes)).toEqual([['n2'], ['n1']]);
+    expect(system.traits.roles?.map(({ nodes }) => nodes)).toEqual([['n2'], ['n1']]);
     expect(await system.driver.inspect(node)).toMatchObject({
       shards: { store: { role: 'leader' } },
     });
@@ -188,7 +188,7 @@ describe('roles', () => {
         roles: { backend: { nodes: ['backend'], clients: false }, web: { nodes: 1 } },
       });
       expect(await system.driver.inspect(node)).toMatchObject({ role });
-      expect(system.traits?.roles?.map(({ kind }) => kind)).toEqual(['server', 'quorum']);
+      expect(system.traits.roles?.map(({ kind }) => kind)).toEqual(['server', 'quorum']);
     },
   );
 

@@ -19,7 +19,7 @@ it('a server that the user started is no node, and the other roles get its URL',
       },
     }),
   );
-  expect(traits?.roles).toMatchObject([
+  expect(traits.roles).toMatchObject([
     { name: 'cache', kind: 'server', nodes: ['n1'], hasClients: false },
     { name: 'web', kind: 'replicas', nodes: ['n2'], dependsOn: ['cache'] },
   ]);
@@ -41,7 +41,7 @@ it('workers depend on a database that clients use too, and not the reverse', asy
   const workers = { nodes: 2, clients: false, command: 'worker' };
   const roles = { store: { ...redis(), clients: true }, workers };
   const { traits } = await createSystemFromDefinition(defineSystem({ name: 'jobs', roles }));
-  expect(traits?.roles).toMatchObject([
+  expect(traits.roles).toMatchObject([
     { name: 'store', kind: 'server', dependsOn: [] },
     { name: 'workers', kind: 'replicas', dependsOn: ['store'] },
   ]);

@@ -2,6 +2,7 @@ import type { Node } from '../../core/cluster/cluster.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Exchange, supportsExchange } from '../../core/system/exchange.ts';
 import type { System } from '../../core/system/system.ts';
+import { createTraits } from '../../core/system/defaults.ts';
 import { parseCommand } from '../custom/commands.ts';
 import { createMaelstromClient } from './client.ts';
 import { type Router, createRouter } from './router.ts';
@@ -62,6 +63,7 @@ export function createMaelstromSystem(name: string): System {
           : 'its nodes communicate on their standard streams, which only the local world supports',
       violatedAssumption: (fault) => violatedAssumptions[fault] ?? null,
     },
+    traits: createTraits(),
     launch: {
       ports: [],
       image: { kind: 'packages', packages: [] },

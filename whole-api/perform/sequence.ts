@@ -78,7 +78,7 @@ export class Sequence implements Disposable {
   listReplicas(): readonly Node[] {
     const { launch, traits } = this.#run.test.system;
     const isConnected =
-      traits?.roles !== undefined || launch.ports.some(({ reachedBy }) => reachedBy !== 'clients');
+      traits.roles !== undefined || launch.ports.some(({ reachedBy }) => reachedBy !== 'clients');
     return isConnected ? this.#nodes.filter((node) => node !== this.getWriter()) : [];
   }
 

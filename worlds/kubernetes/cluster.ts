@@ -125,7 +125,7 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
     lifecycle,
     deployment,
     network,
-    startTimeoutMs: run.system.traits?.startTimeoutMs,
+    startTimeoutMs: run.system.traits.startTimeoutMs,
     onAddress: (node, address) => announcePod(node, address, start),
   };
   let relay: Relay | undefined;

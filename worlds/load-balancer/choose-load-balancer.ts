@@ -8,7 +8,7 @@ import { balancerPrograms } from './programs.ts';
 
 /** Resolves `--via-balancer`: a policy of the bundled load balancer, or an external program. */
 export function chooseLoadBalancer(name: string, system: System): OpenLoadBalancer {
-  const isHttp = system.traits?.isHttp === true;
+  const isHttp = system.traits.isHttp;
   const policy = policies.find((each) => each === name);
   if (policy === undefined) {
     const program = lookUp('load balancer', balancerPrograms, name);

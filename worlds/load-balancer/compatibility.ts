@@ -14,7 +14,7 @@ export function whyNoLoadBalancer(system: System, world: WorldName): string | nu
     return 'it is an existing cluster, and its clients connect to its `addresses`';
   if (system.launch.exchange !== undefined)
     return 'its nodes have no ports that clients connect to';
-  if (system.traits?.asksAllNodes === true) return 'each of its clients connects to all nodes';
+  if (system.traits.asksAllNodes) return 'each of its clients connects to all nodes';
   return null;
 }
 

@@ -181,7 +181,7 @@ function createBaseNode(id: NodeId, directory: string, context: NodeContext): Lo
         },
       };
     };
-  const role = options.system.traits?.roles?.find(({ nodes }) => nodes.includes(id));
+  const role = options.system.traits.roles?.find(({ nodes }) => nodes.includes(id));
   const opened = role?.listens === false ? [] : launch.ports;
   const forClients = opened.filter(({ reachedBy }) => reachedBy !== 'peers');
   return createLocalNode({

@@ -96,7 +96,7 @@ function warnOfOpaque(
   { caller, callee }: StatementRoute,
   reason: string,
 ): void {
-  const names = mapNodeNames({ nodes: nodes.length, roles: system.traits?.roles });
+  const names = mapNodeNames({ nodes: nodes.length, roles: system.traits.roles });
   const ends = `from ${names.get(caller) ?? 'the clients'} to ${names.get(callee) ?? callee}`;
   onWarning?.(`dtest cannot see the statements of a connection ${ends}, because ${reason}`);
 }

@@ -36,7 +36,7 @@ export function createGuests(
   };
   let lockSites: LockSites | undefined;
   const createNode: Guests['getGuest'] = (id) => {
-    const source = traits?.roles === undefined ? go : goByNode?.get(id);
+    const source = traits.roles === undefined ? go : goByNode?.get(id);
     const built = source && buildForSimulator(source);
     if (source === undefined || built?.hasOverlay !== true)
       return createNativeGuest({ executable: built?.path, programFiles, limits, stalls });

@@ -158,7 +158,7 @@ describe.skipIf(lacksCompose)('dtest init reads a Compose file', () => {
       'compose.yaml': `services:\n  ${services.join('\n  ')}`,
       'README.md': fence('curl -X PUT localhost:9000/kv/a -d 5', 'curl localhost:9000/kv/a'),
     });
-    const { roles = [] } = (await load()).traits ?? {};
+    const { roles = [] } = (await load()).traits;
     expect(formatRoles(roles)).toBe(expected);
     expect(roles.filter(({ hasClients }) => hasClients)).toEqual([roles[0]]);
     expect(text).toContain(code);

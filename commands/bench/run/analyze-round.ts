@@ -151,7 +151,7 @@ function listInjectedFaults({
   system,
   cell,
 }: AnalyzeRoundOptions): InjectedFault[] {
-  const nameNodes = createNodeNamer({ nodes: cell.nodes, roles: system.traits?.roles });
+  const nameNodes = createNodeNamer({ nodes: cell.nodes, roles: system.traits.roles });
   const atMs = ({ timeNs }: FaultEvent): number => Math.round((timeNs - fromNs) / 1e6);
   return events.flatMap((event): InjectedFault[] => {
     if (event.phase === 'failed') {

@@ -87,7 +87,9 @@ export function buildBench(context: BenchContext, state: BenchState): Bench {
     failures,
     obligations: applyEvidence(
       [],
-      request.subjects.flatMap(({ system }) => listDeclarationsOfRuns(request.known[system] ?? {})),
+      request.subjects
+        .flatMap(({ system }) => request.known[system] ?? [])
+        .flatMap(listDeclarationsOfRuns),
     ),
     facts: { ...facts, clusters },
   });

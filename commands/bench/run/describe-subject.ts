@@ -19,7 +19,7 @@ export async function describeSubject(
   cluster: Cluster,
   test: TestFlags,
 ): Promise<BenchSubject> {
-  const { isInMemory = false, getDurability, roles } = system.traits ?? {};
+  const { isInMemory, getDurability, roles } = system.traits;
   const plan = planGuarantee(system, test, { world, settings });
   return {
     name: subject,

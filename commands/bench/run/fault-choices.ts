@@ -40,7 +40,7 @@ export function parseFaultChoices(
   scope: FaultScope,
 ): readonly (FaultChoice | null)[] {
   const { world, systems, subjects, nodes } = scope;
-  const [roles, ...otherRoles] = systems.map(({ traits }) => traits?.roles);
+  const [roles, ...otherRoles] = systems.map(({ traits }) => traits.roles);
   // A fault can name a role only if all systems have it.
   const isShared = otherRoles.every((other) => isDeepStrictEqual(other, roles));
   const topology = { nodes: Math.min(...nodes), roles: isShared ? roles : undefined };
@@ -58,7 +58,7 @@ export function parseFaultChoices(
     whyUnmeasurable(kind);
   // The name of a kind selects only the variants that mean the same in every system.
   const hasNoLeader = systems.some(
-    ({ driver, traits }) => driver.reportsLeader === false || traits?.hasNoLeader === true,
+    ({ driver, traits }) => driver.reportsLeader === false || traits.hasNoLeader,
   );
   const nemesisScope = {
     world,

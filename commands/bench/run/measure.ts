@@ -122,7 +122,7 @@ async function prepareCluster(
 ): Promise<void> {
   const nameNodes = createNodeNamer({
     nodes: session.cluster.nodes.length,
-    roles: system.traits?.roles,
+    roles: system.traits.roles,
   });
   const onNote = (line: string): void => onSlowStart?.(nameNodes(line));
   await waitUntilReady(session, { signal, onNote });

@@ -17,7 +17,7 @@ export async function planPinning(request: BenchRequest, threads: number): Promi
   if (!isLinux()) return { whyNot: 'it needs Linux' };
   if (!worldTraits[world].isOnThisMachine)
     return { whyNot: 'dtest does not run the nodes on this machine' };
-  if (subjects.some(({ system }) => known[system]?.traits?.hasClientProcesses === true))
+  if (subjects.some(({ system }) => known[system]?.traits.hasClientProcesses))
     return { whyNot: 'the clients are separate programs' };
   const cpus = await readAllowedCpus(process.pid);
   // Other containers with a quota would choose the same CPUs.

@@ -133,9 +133,9 @@ const defaultNodes = 3;
  */
 function chooseDefaultNodes(systems: readonly System[]): number {
   const custom = systems.filter(({ file }) => file !== undefined);
-  const [declared, ...others] = new Set(custom.map(({ traits }) => traits?.defaultNodes));
+  const [declared, ...others] = new Set(custom.map(({ traits }) => traits.defaultNodes));
   if (declared !== undefined && others.length === 0) return declared;
-  const isSmall = ({ name, traits: { maxNodes } = {} }: System): boolean =>
+  const isSmall = ({ name, traits: { maxNodes } }: System): boolean =>
     maxNodes === 1 || isNullSystem({ system: name });
   return systems.every(isSmall) ? 1 : defaultNodes;
 }
@@ -149,9 +149,9 @@ function parseNodeCounts(
       ? [chooseDefaultNodes(systems)]
       : parseIntegers(nodes, '--nodes', { min: 1, max: 49 });
   const max = Math.max(...counts);
-  const limit = Math.min(...systems.map(({ traits }) => traits?.maxNodes ?? Infinity));
+  const limit = Math.min(...systems.map(({ traits }) => traits.maxNodes));
   if (max <= limit) return counts;
-  const { name = '' } = systems.find(({ traits }) => traits?.maxNodes === limit) ?? {};
+  const { name = '' } = systems.find(({ traits }) => traits.maxNodes === limit) ?? {};
   throw new UsageError(
     `expected at most ${plural(limit, 'node')} of the system "${name}", got ${nodes?.join(',') ?? `${max} (the default)`}; use --nodes ${limit}`,
   );

@@ -23,7 +23,7 @@ export async function placeLeader(
   { driver, traits }: System,
 ): Promise<void> {
   const [first] = cluster.nodes;
-  if (first === undefined || traits?.hasNoLeader === true) return;
+  if (first === undefined || traits.hasNoLeader) return;
   await driver.moveLeader?.(cluster.nodes, first.id).catch(() => undefined);
   await cluster.administer?.({ op: 'transfer', to: first.id }, transferTimeoutMs);
 }

@@ -71,7 +71,7 @@ export async function evaluateExecution(
     logs: readLogs(),
     unsupported: [...judged.record, ...listUnsupported(plan, parts, execution.facts)],
     nemeses: new Map(Object.entries(getNemeses(system))),
-    hasNoLeader: system.traits?.hasNoLeader,
+    hasNoLeader: system.traits.hasNoLeader,
   });
   return addCauses(results, execution, { plan, system, logs: readLogs(), areLogsSaved, facts });
 }

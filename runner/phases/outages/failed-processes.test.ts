@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Node } from '../../../core/cluster/cluster.ts';
 import { IncarnationStart } from '../../../core/cluster/incarnation-start.ts';
+import { createTraits } from '../../../core/system/defaults.ts';
 import { createSimulatedWorld } from '../../../worlds/simulator/world.ts';
 import { createRecorder, noSink } from '../../recorder.ts';
 import type { RunContext } from '../../run-context.ts';
@@ -17,7 +18,7 @@ it('restarts a process that refuses connections, unless a check has stopped it',
   const context = {
     test: {
       plan: { faults: [], timeoutMs: 500 },
-      system: { driver: { reportsLeader: true } },
+      system: { driver: { reportsLeader: true }, traits: createTraits() },
       clock,
     },
     recorder: createRecorder(noSink, clock, () => undefined),

@@ -24,7 +24,7 @@ export function assessFailover(context: RunContext, node: NodeId): FailoverEvide
   const { test, recorder } = context;
   const samples = listSamplesOfGroup(context, node);
   if ('reason' in samples) return 'none';
-  if (test.system.traits?.leaderReports?.term === 'election') return 'shown';
+  if (test.system.traits.leaderReports?.term === 'election') return 'shown';
   const [firstFault] = listFaultWindows(recorder.history());
   // The measurement looks at only one shard.
   const wasMeasured =

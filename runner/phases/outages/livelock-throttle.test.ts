@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { rngOf } from '../../../core/math/rng.ts';
+import { createTraits } from '../../../core/system/defaults.ts';
 import { defaultEnvironment } from '../../../worlds/simulator/environment.ts';
 import { createLinks } from '../../../worlds/simulator/links.ts';
 import { createSimulation } from '../../../worlds/simulator/virtual-time.ts';
@@ -47,7 +48,7 @@ function waitForLoop({
     const context = {
       test: {
         plan: { faults: [], world: 'sim', hasOpaqueNodes: true, electionMs },
-        system: { traits },
+        system: { traits: createTraits(traits) },
         world: { time },
         clock,
       },

@@ -3,6 +3,7 @@ import { createSimulatedWorld } from '../../../worlds/simulator/world.ts';
 import { createRecorder, noSink } from '../../recorder.ts';
 import type { RunContext } from '../../run-context.ts';
 import { RecoveryWait } from './long-wait.ts';
+import { createTraits } from '../../../core/system/defaults.ts';
 
 /** Returns how many seconds dtest waits for a cluster that never recovers. */
 function measureWait(eventsPerSecond: number, traits = {}, violatedMs = Infinity): Promise<number> {
@@ -16,7 +17,7 @@ function measureWait(eventsPerSecond: number, traits = {}, violatedMs = Infinity
     const context = {
       test: {
         plan: { faults: [], world: 'sim', hasOpaqueNodes: true, electionMs: 500 },
-        system: { traits },
+        system: { traits: createTraits(traits) },
         world,
         clock,
       },

@@ -2,6 +2,7 @@ import { type Address, clientAddress } from '../../../core/cluster/cluster.ts';
 import { oneOf, integerSetting } from '../../../core/options/setting-kinds.ts';
 import { type Settings, readSettings } from '../../../core/options/settings.ts';
 import type { NodeConfig, System } from '../../../core/system/system.ts';
+import { createTraits } from '../../../core/system/defaults.ts';
 import { createEtcdClient } from './client.ts';
 import { formatAuthority } from './grpc-call.ts';
 import { openGrpc } from './grpc-session.ts';
@@ -49,9 +50,9 @@ export const etcd: System = {
     moveLeader,
     readVersion,
   },
-  traits: {
+  traits: createTraits({
     getDurability: (chosen) => (chosen['unsafe-no-fsync'] === 'true' ? 'unsynced' : 'synced'),
-  },
+  }),
   settings,
   launch: {
     ports: [

@@ -2,6 +2,7 @@ import { clientAddress } from '../../../core/cluster/cluster.ts';
 import { oneOf } from '../../../core/options/setting-kinds.ts';
 import { readSettings } from '../../../core/options/settings.ts';
 import type { System } from '../../../core/system/system.ts';
+import { createTraits } from '../../../core/system/defaults.ts';
 import { createRespClient } from '../../resp/client.ts';
 import { openResp } from '../../resp/connection.ts';
 import { createRespLoadClient } from '../../resp/load-client.ts';
@@ -35,11 +36,11 @@ export const redis: System = {
       createRespLoadClient(() => clientAddress(target), options),
     inspect: (node) => inspectRedis(node.id, clientAddress(node)),
   },
-  traits: {
+  traits: createTraits({
     maxNodes: 1,
     getDurability: (settings) =>
       readSettings([fsyncSetting], settings).fsync === 'always' ? 'synced' : 'unsynced',
-  },
+  }),
   settings: [fsyncSetting],
   launch: {
     ports: [{ name: 'client', port: 6379, reachedBy: 'clients' }],

@@ -9,6 +9,7 @@ import type { Cluster, Link, Node } from '../../../core/cluster/cluster.ts';
 import { type NodeId, nodeIds } from '../../../core/cluster/node-id.ts';
 import type { System } from '../../../core/system/system.ts';
 import type { WorldOptions } from '../../../core/cluster/world.ts';
+import { createTraits } from '../../../core/system/defaults.ts';
 import { localWorld } from '../world.ts';
 import type { Heard, NodeConfig } from './heartbeat-node.ts';
 
@@ -38,6 +39,7 @@ export const heartbeats: System = {
     }),
   },
   settings: [],
+  traits: createTraits(),
   launch: {
     ports: [
       { name: 'client', port: 7000, reachedBy: 'clients' },

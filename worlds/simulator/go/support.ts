@@ -26,7 +26,7 @@ export function whySimulatedFaultUnsupported(
   { launch, driver, extensions, traits }: System,
   fault: string,
 ): string | null {
-  if (launch.isUserProgram && traits?.fullRestart === false && faultsOfMajorities.has(fault))
+  if (launch.isUserProgram && !traits.fullRestart && faultsOfMajorities.has(fault))
     return 'it can restart a majority, and the system has `fullRestart: false`';
   const [kind, variant = ''] = fault.split(':');
   const stages = kind === 'ambush' ? ambushStages[variant] : undefined;

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { createSourceReader } from '../../../core/host/source-lines.ts';
 import { isInstalled } from '../../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
+import { createTraits } from '../../../core/system/defaults.ts';
 import { addSources, classifyReport } from '../../../runner/logs/detector-findings.ts';
 import { findDetectorReports } from '../../../runner/logs/detector-reports.ts';
 import { splitLog } from '../../../runner/logs/uncaught-exceptions.ts';
@@ -17,7 +18,7 @@ const cwd = createSuiteDirectory();
 const sources = join(import.meta.dirname, 'testing');
 
 function identifyReports(log: string): string[] {
-  const system = { readSourceLine: createSourceReader([sources]) };
+  const system = { traits: createTraits(), readSourceLine: createSourceReader([sources]) };
   return findDetectorReports(splitLog(log)).map(
     (report) => classifyReport(addSources(report, system)).cause,
   );

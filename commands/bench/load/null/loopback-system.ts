@@ -1,6 +1,7 @@
 import { clientAddress } from '../../../../core/cluster/cluster.ts';
 import { entryPath } from '../../../../core/entry-point.ts';
 import type { System } from '../../../../core/system/system.ts';
+import { createTraits } from '../../../../core/system/defaults.ts';
 import { probeConnection } from '../../../../systems/custom/reachable.ts';
 import { createRespLoadClient } from '../../../../systems/resp/load-client.ts';
 import { nullSystem } from './null-system.ts';
@@ -13,7 +14,7 @@ const inspectDeadlineMs = 500;
  */
 export const loopbackSystem: System = {
   name: 'loopback',
-  traits: { maxNodes: 1 },
+  traits: createTraits({ maxNodes: 1 }),
   summary: 'A map behind a local socket. Measures connection overhead.',
   driver: {
     operations: ['read', 'write'],

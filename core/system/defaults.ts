@@ -1,0 +1,45 @@
+// The defaults of a system. They are applied where it is built, so that its readers need not know them.
+import type { SystemTraits } from './system.ts';
+
+/** What a system states. It may leave out any field, or pass it as undefined. */
+export type Declared<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | undefined };
+
+const defaultTraits: SystemTraits = {
+  mayBeAskedToExit: false,
+  statesNodes: false,
+  hasNoLeader: false,
+  mayKeepFormerLeader: false,
+  needsOperator: false,
+  mayCompareStaleValues: false,
+  isHttp: false,
+  asksAllNodes: false,
+  hasClientProcesses: false,
+  startsProcessPerOperation: false,
+  hasSetupCommands: false,
+  simulatesNodeJs: false,
+  mayCarryTexts: false,
+  mayHoldOldKeys: false,
+  declaresKeys: false,
+  hidesKeyUse: false,
+  targetsLeaderFirst: false,
+  needsBaseline: false,
+  mayIgnoreKeys: false,
+  fullRestart: true,
+  isInMemory: false,
+  maxNodes: Infinity,
+  expectedExits: [],
+  mustSurvive: [],
+  logViolations: [],
+};
+
+export function createTraits(declared: Declared<SystemTraits> = {}): SystemTraits {
+  return applyDefaults(defaultTraits, declared);
+}
+
+function applyDefaults<Fields extends object>(
+  defaults: Fields,
+  declared: Declared<Fields>,
+): Fields {
+  const stated = Object.entries(declared).filter(([, value]) => value !== undefined);
+  return { ...defaults, ...Object.fromEntries(stated) };
+}
