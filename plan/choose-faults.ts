@@ -286,7 +286,7 @@ function createScope(context: FaultPlanContext): NemesisScope {
     mode,
     topology: { nodes, roles: system.traits.roles },
     databases: system.launch.databases,
-    isProtocol: worldTraits[world].hasVirtualTime && system.launch.isUserProgram !== true,
+    isProtocol: worldTraits[world].hasVirtualTime && !system.launch.isUserProgram,
     aims: swarm?.isWide === true,
     hasNoLeader: system.traits.hasNoLeader,
     ...createLeaderScope(system, world, nodes),

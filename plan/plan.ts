@@ -249,7 +249,7 @@ function planSimulation(
   const drawn = randomEnvironment(seed);
   const conditions = {
     ...drawn,
-    ...((launch.isUserProgram ?? date) !== undefined && {
+    ...((launch.isUserProgram || date !== undefined) && {
       clocks: { ...drawn.clocks, date: planDate(date) },
     }),
     ...(launch.isUserProgram && randomGoroutines(seed, electionMs ?? defaultElectionMs)),

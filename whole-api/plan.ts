@@ -132,7 +132,7 @@ function orderCycle(kinds: readonly NemesisChoice[], rng: Rng): NemesisChoice[] 
 /** Gives a plan one client, and a simulation in which only its faults disturb the nodes, but which keeps its race detector. Throws if an option rules that out. */
 function finishPlan(
   plan: Plan,
-  { launch: { databases = [] } }: System,
+  { launch: { databases } }: System,
   { concurrency = 1 }: { readonly concurrency?: number | undefined },
 ): Plan {
   const { world, viaBalancer, mode, conditions } = plan;

@@ -117,8 +117,7 @@ async function createMeasuredPlanner(
   const world = isWorldName(choices.world) ? choices.world : 'sim';
   // The runs of a simulated program follow its own time scale.
   const { go, isUserProgram } = parts.system.launch;
-  const hasOwnScale =
-    go !== undefined || (isUserProgram === true && worldTraits[world].hasVirtualTime);
+  const hasOwnScale = go !== undefined || (isUserProgram && worldTraits[world].hasVirtualTime);
   const time = choices.time === undefined && !hasOwnScale ? { time: '10s' } : {};
   // The saved words must give the same test without the configuration, also on another machine.
   const inherited = Object.entries(flags).filter(([name]) => !(name in given));

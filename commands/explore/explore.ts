@@ -259,7 +259,7 @@ function assertExplorable({ name, traits, launch }: System): void {
   }
   const names = [
     ...traits.roles.map((role) => role.name),
-    ...(launch.databases ?? []).map(({ role }) => role),
+    ...launch.databases.map(({ role }) => role),
   ];
   const taken = names.find((role) => toolNames.includes(role));
   if (taken === undefined) return;

@@ -76,7 +76,7 @@ export class Testbed implements AsyncDisposable {
     if (cluster.statements === undefined) {
       throw new Error(`expected statement proxies for ${system.name}, got none`);
     }
-    const { databases = [] } = system.launch;
+    const { databases } = system.launch;
     const roles = system.traits.roles ?? [];
     this.proxies = cluster.statements;
     this.watch = new NodeProblems(watch, cluster.nodes, roles);

@@ -179,7 +179,7 @@ async function prepareCluster(
   { world, onNote }: ClusterTrial,
 ): Promise<Pick<TryCheck, 'came' | 'next' | 'exchanges'> | null> {
   // A command of `setup` may be what makes a node open its port.
-  const isSetupFirst = trial.system.launch.hasCommandPerNode === true;
+  const isSetupFirst = trial.system.launch.hasCommandPerNode;
   const reached: { isSetUp?: true; misplaced?: string | null } = {};
   const checkPorts = async (): Promise<void> => {
     reached.misplaced = await waitForDeclaredPorts(trial);

@@ -28,7 +28,7 @@ export function findDatabaseAddress({ role, server }: Database, nodes: readonly 
 
 /** Starts the databases and applies their schemas. A world calls it before it starts other nodes. */
 export async function startDatabases(
-  databases: readonly Database[] = [],
+  databases: readonly Database[],
   nodes: readonly Node[],
   signal?: AbortSignal,
 ): Promise<void> {

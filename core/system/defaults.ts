@@ -1,5 +1,5 @@
 // The defaults of a system. They are applied where it is built, so that its readers need not know them.
-import type { SystemTraits } from './system.ts';
+import type { Launch, SystemTraits } from './system.ts';
 
 /** What a system states. It may leave out any field, or pass it as undefined. */
 export type Declared<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | undefined };
@@ -34,6 +34,23 @@ const defaultTraits: SystemTraits = {
 
 export function createTraits(declared: Declared<SystemTraits> = {}): SystemTraits {
   return applyDefaults(defaultTraits, declared);
+}
+
+const defaultLaunch = {
+  isUserProgram: false,
+  usesServerClockAndDisk: false,
+  sharesAddresses: false,
+  mayBypassProxies: false,
+  hasCommandPerNode: false,
+  fixedPorts: false,
+  databases: [],
+};
+
+export function createLaunch(
+  declared: Declared<Launch> & Pick<Launch, 'ports' | 'image' | 'command'>,
+): Launch {
+  const { ports, image, command } = declared;
+  return applyDefaults<Launch>({ ...defaultLaunch, ports, image, command }, declared);
 }
 
 function applyDefaults<Fields extends object>(

@@ -12,7 +12,10 @@ it.each([
     nodes: [node],
     dependsOn: [],
   }));
-  const system = { launch: { ports: names.map((name) => ({ name })) }, traits: { roles } };
+  const system = {
+    launch: { ports: names.map((name) => ({ name })), databases: [] },
+    traits: { roles },
+  };
   const routes = listStatementRoutes(system as unknown as System, ['n1', 'n2']);
   expect(routes.filter(({ caller }) => caller === 'n1').map(({ callee }) => callee)).toEqual(
     callees,

@@ -9,7 +9,7 @@ import type { System } from './system.ts';
  * routes, because it is usually inferred.
  */
 export function listStatementRoutes(
-  { launch: { databases = [], sharesAddresses = false, ports }, traits }: System,
+  { launch: { databases, sharesAddresses, ports }, traits }: System,
   nodes: readonly NodeId[],
 ): readonly StatementRoute[] {
   const roles = listRoles({ nodes: nodes.length, roles: traits.roles });

@@ -306,7 +306,7 @@ export interface AdministrationResult {
 
 /**
  * How a world starts one node. The same command runs as a child process and in a container.
- * `command`, `environment` and `files` are evaluated before every start.
+ * `command`, `environment` and `files` are evaluated before every start. `createLaunch` applies the defaults.
  */
 export interface Launch {
   /** Names of the TCP ports a node listens on; worlds choose the numbers. */
@@ -314,7 +314,7 @@ export interface Launch {
   /** The image that contains the program, for the `docker` world. */
   readonly image: ImageSpec;
   /** @internal The command comes from a system file, and the simulator runs it on a simulated Linux. */
-  readonly isUserProgram?: true | undefined;
+  readonly isUserProgram: boolean;
   /** The package from which dtest builds the program. */
   readonly go?: GoPackage;
   /** The package of each node, if the system has roles. `go` is then the first of these. */
@@ -324,11 +324,11 @@ export interface Launch {
   /** The rules of a simulated power loss. Default: `ext4`. */
   readonly fileSystem?: FileSystemRules | undefined;
   /** The program keeps its time and data in the bundled server, which can inject faults into both. */
-  readonly usesServerClockAndDisk?: boolean;
+  readonly usesServerClockAndDisk: boolean;
   /** The image of a node that does not run in `image`. The launch command starts it. */
   getImage?(node: NodeId): ImageSpec | undefined;
   /** The roles that are databases, which are prepared before the other nodes start. */
-  readonly databases?: readonly Database[];
+  readonly databases: readonly Database[];
   /** The program and its arguments for the node at `place`. */
   command(place: NodeConfig, settings: Settings): readonly string[];
   /** The program's environment variables, in addition to the inherited ones. */
@@ -361,21 +361,21 @@ export interface Launch {
    * All nodes must know a node by the same address. That rules out link proxies, of which there is
    * one per direction.
    */
-  readonly sharesAddresses?: boolean;
+  readonly sharesAddresses: boolean;
   /**
    * A user configures the nodes, which may use UDP or advertise their addresses. The `local` world
    * cuts their links with network namespaces where it can.
    */
-  readonly mayBypassProxies?: boolean;
+  readonly mayBypassProxies: boolean;
   /**
    * Every node listens on the declared ports, and so needs a separate address. `auto` assumes so
-   * if the node is never told a port. Default: false.
+   * if the node is never told a port.
    */
-  readonly fixedPorts?: boolean | 'auto';
+  readonly fixedPorts: boolean | 'auto';
   /** The first port of each node in the local world. Default: free ports. */
   readonly nodePorts?: readonly number[];
   /** The nodes start as if typed by hand, so each local one has its own copy of the project. Default: false. */
-  readonly hasCommandPerNode?: boolean;
+  readonly hasCommandPerNode: boolean;
   /** The local world starts the nodes in order, with this pause after each. Default: all at once. */
   readonly startIntervalMs?: number;
 }

@@ -4,7 +4,7 @@ import type { Launch, System } from '../../core/system/system.ts';
 import { connect } from 'node:net';
 import { eventually } from '../../core/testing/eventually.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
-import { createTraits } from '../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../core/system/defaults.ts';
 import { docker } from '../index.ts';
 
 /**
@@ -34,7 +34,7 @@ require('node:net').createServer((client) => client.on('error', () => {}).end(st
   .listen(place.listen.client.port, place.listen.client.host, () => console.log(place.id + ' listens'));
 `;
 
-const launch: Launch = {
+const launch: Launch = createLaunch({
   ports: [
     { name: 'client', port: 7000, reachedBy: 'clients' },
     { name: 'peer', port: 7001, reachedBy: 'peers' },
@@ -46,7 +46,7 @@ const launch: Launch = {
     program,
     JSON.stringify(place),
   ],
-};
+});
 
 const refuse = () => Promise.reject(new Error('The chatter has no clients.'));
 

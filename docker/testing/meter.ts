@@ -2,6 +2,7 @@ import { createConnection } from 'node:net';
 import { json } from 'node:stream/consumers';
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { System } from '../../core/system/system.ts';
+import { createLaunch } from '../../core/system/defaults.ts';
 import { chatter } from './chatter.ts';
 
 /**
@@ -66,7 +67,7 @@ export const meter: System = {
   ...chatter,
   name: 'meter',
   summary: 'nodes that measure the links between them',
-  launch: {
+  launch: createLaunch({
     ports: [
       { name: 'client', port: 7000, reachedBy: 'clients' },
       { name: 'packets', port: 7001, reachedBy: 'peers' },
@@ -79,7 +80,7 @@ export const meter: System = {
       program,
       JSON.stringify(place),
     ],
-  },
+  }),
 };
 
 /** Sends a JSON request to the test program on a node, and returns its response. */

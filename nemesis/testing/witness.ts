@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { System } from '../../core/system/system.ts';
-import { createTraits } from '../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../core/system/defaults.ts';
 
 /**
  * A program for `node -e` that is unaware of faults. It uses its disk, clock and memory on request,
@@ -62,7 +62,7 @@ export const witness: System = {
   },
   settings: [],
   traits: createTraits(),
-  launch: {
+  launch: createLaunch({
     ports: [
       { name: 'client', port: 7000, reachedBy: 'clients' },
       { name: 'peer', port: 7001, reachedBy: 'peers' },
@@ -74,7 +74,7 @@ export const witness: System = {
       program,
       JSON.stringify([place, version]),
     ],
-  },
+  }),
 };
 
 /**

@@ -35,7 +35,7 @@ export function listFurtherWorkloads(system: System, first: string): readonly Fu
 
 /** Whether a user has written the system's client, as opposed to an adapter or a protocol's own. */
 export function hasUsersClient({ systemFile }: Plan, { launch }: System): boolean {
-  return systemFile !== undefined && launch.isUserProgram === true;
+  return systemFile !== undefined && launch.isUserProgram;
 }
 
 /** Lists the operations of a client that none of these workloads sends. */

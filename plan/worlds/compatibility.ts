@@ -124,7 +124,7 @@ export function whyFaultUnsupported(
   if (!isConnected && needsSockets) {
     return 'its nodes have no connections: their messages go through dtest, which can cut links';
   }
-  if (needsLinks && world === 'local' && sharesAddresses === true) {
+  if (needsLinks && world === 'local' && sharesAddresses) {
     const { problem } = findNamespaceSupport();
     if (problem !== undefined) {
       return `its nodes advertise their addresses and ${problem.reason}; to cut links, ${adviseOnProblem(system, problem)}`;
@@ -140,13 +140,13 @@ export function whyFaultUnsupported(
   ) {
     return 'it has no role that calls a database or another role';
   }
-  if (needs.intercepts === 'all' && system.launch.mayBypassProxies !== true) {
+  if (needs.intercepts === 'all' && !system.launch.mayBypassProxies) {
     return 'its nodes do not serve HTTP';
   }
   if (
     needs.changes === 'clock' &&
     !worldTraits[world].hasVirtualTime &&
-    system.launch.usesServerClockAndDisk !== true
+    !system.launch.usesServerClockAndDisk
   ) {
     return 'only the bundled server has a monotonic clock that dtest can set; use wall-clock';
   }

@@ -34,8 +34,9 @@ async function runOwner(ending: string, keep = false) {
   mkdirSync(workDir);
   const options = { runId: 'run', owner: 'test', keep, nodes: ['n1'], settings: {}, workDir };
   const program = `import { loadWorld } from '${new URL('worlds.ts', import.meta.url).href}';
+import { createLaunch, createTraits } from '${new URL('../../core/system/defaults.ts', import.meta.url).href}';
 const command = ({ listen: { client } }) => ['perl', '-e', ${JSON.stringify(server)}, client.host + ':' + client.port];
-const system = { name: 'daemons', launch: { ports: [{ name: 'client', reachedBy: 'clients' }], command } };
+const system = { name: 'daemons', traits: createTraits(), launch: createLaunch({ ports: [{ name: 'client', reachedBy: 'clients' }], command }) };
 const cluster = await (await loadWorld('local')).start({ ...${JSON.stringify(options)}, system });
 for (const action of ['kill', 'start', 'pause']) await cluster.nodes[0][action]();
 ${ending}`;

@@ -24,7 +24,7 @@ export class NeedsLinux extends UsageError {
 
 /** Whether a container would let this machine simulate a system. */
 export function needsLinux({ launch, existing, constraints }: System): boolean {
-  const isProgram = launch.isUserProgram === true && existing === undefined;
+  const isProgram = launch.isUserProgram && existing === undefined;
   return getOs() === 'darwin' && isProgram && (constraints?.checkWorld?.('sim') ?? null) === null;
 }
 

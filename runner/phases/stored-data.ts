@@ -22,7 +22,7 @@ export async function mustKeepDataOnDisk({
   test: { system },
   cluster,
 }: Pick<RunContext, 'test' | 'cluster'>): Promise<boolean> {
-  if (system.launch.isUserProgram === true) return !system.traits.isInMemory;
+  if (system.launch.isUserProgram) return !system.traits.isInMemory;
   return storesData(cluster);
 }
 

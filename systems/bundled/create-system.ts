@@ -21,7 +21,7 @@ import type {
 } from '../../core/system/system.ts';
 import { transportSetting, defaultTransport } from '../../core/system/transport.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { createTraits } from '../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../core/system/defaults.ts';
 import { clientStallSetting, createStallTimer } from '../client-stalls.ts';
 import { bugSetting } from '../bug-setting.ts';
 import { clientBugs } from '../bugs/client-bugs.ts';
@@ -96,12 +96,12 @@ export function createBundledSystem(options: BundledOptions): System {
       { ...transportSetting, worlds: listWorldsWith(({ isOnThisMachine }) => isOnThisMachine) },
       bugSetting(bugs),
     ],
-    launch: {
+    launch: createLaunch({
       ports: serverPorts,
       image: { kind: 'bundled' },
       usesServerClockAndDisk: true,
       command: (place, chosen) => buildCommand(name, place, chosen),
-    },
+    }),
     traits: createTraits({
       scaleDefaults: (rttMs) => scaleDefaults(store.settings, rttMs),
       // A planted bug may skip the sync.

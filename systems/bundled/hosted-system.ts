@@ -1,6 +1,6 @@
 import type { SimulatedSystemDefinition } from '../../bundled/protocols/custom/define-protocol.ts';
 import type { PortSpec, SimulationSupport, System } from '../../core/system/system.ts';
-import { createTraits } from '../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../core/system/defaults.ts';
 import { hashSourceFile } from '../custom/source-file.ts';
 import { createRespClient } from '../resp/client.ts';
 import { toInvocation } from '../resp/invocations.ts';
@@ -69,7 +69,7 @@ export function createHostedSystem(definition: Definition, path: string, hosting
     extensions: { workloads },
     settings: describeSettings(name, definition),
     simulation: hosting.simulation,
-    launch: {
+    launch: createLaunch({
       ports: [...serverPorts, ...(hosting.ports ?? [])],
       image: { kind: 'bundled' },
       usesServerClockAndDisk: hosting.usesServerClockAndDisk,
@@ -81,6 +81,6 @@ export function createHostedSystem(definition: Definition, path: string, hosting
           ...(hosting.moreArguments ?? []),
         ),
       files: () => Object.fromEntries(files),
-    },
+    }),
   };
 }

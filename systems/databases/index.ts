@@ -81,7 +81,7 @@ function createSystem(definition: (typeof definitions)[number]): System {
   const defined = createCustomSystem(definition, { directory: '.' }, null);
   const system = {
     ...defined,
-    launch: { ...defined.launch, isUserProgram: undefined, cwd: undefined },
+    launch: { ...defined.launch, isUserProgram: false, cwd: undefined },
     traits: {
       ...defined.traits,
       mayHoldOldKeys: false,

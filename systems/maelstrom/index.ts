@@ -2,7 +2,7 @@ import type { Node } from '../../core/cluster/cluster.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Exchange, supportsExchange } from '../../core/system/exchange.ts';
 import type { System } from '../../core/system/system.ts';
-import { createTraits } from '../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../core/system/defaults.ts';
 import { parseCommand } from '../custom/commands.ts';
 import { createMaelstromClient } from './client.ts';
 import { type Router, createRouter } from './router.ts';
@@ -64,7 +64,7 @@ export function createMaelstromSystem(name: string): System {
       violatedAssumption: (fault) => violatedAssumptions[fault] ?? null,
     },
     traits: createTraits(),
-    launch: {
+    launch: createLaunch({
       ports: [],
       image: { kind: 'packages', packages: [] },
       command: () => command,
@@ -75,7 +75,7 @@ export function createMaelstromSystem(name: string): System {
         routers.set(router, router);
         return router;
       },
-    },
+    }),
   };
 }
 

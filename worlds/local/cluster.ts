@@ -137,7 +137,7 @@ async function attemptStart(
     throw new Error(`${warning}.\n${messageOf(cause)}`, { cause });
   });
 
-  const mayBypass = links.dial.length > 0 && system.launch.mayBypassProxies === true;
+  const mayBypass = links.dial.length > 0 && system.launch.mayBypassProxies;
   const rest = undo.move();
   return {
     world: 'local',

@@ -204,7 +204,7 @@ function createBaseNode(id: NodeId, directory: string, context: NodeContext): Lo
     listens: namespace === undefined ? Object.values(config.listen) : [],
     awaited: Object.values(selectPorts(namespace?.addresses ?? config.listen, forClients)),
     // A server that was only ever called by hand may not survive a connection without a request.
-    avoidsConnections: launch.hasCommandPerNode === true,
+    avoidsConnections: launch.hasCommandPerNode,
     refreshPorts: namespace?.refresh,
     exchange,
     onSpawn: (process) => runFile.add(id, process),

@@ -92,8 +92,7 @@ export function addFaultControls<BaseNode extends Node>(
 
 function controlsHost({ system, changed = [] }: WorldOptions): boolean {
   return (
-    system.launch.usesServerClockAndDisk === true &&
-    (changed.includes('disk') || changed.includes('clock'))
+    system.launch.usesServerClockAndDisk && (changed.includes('disk') || changed.includes('clock'))
   );
 }
 

@@ -57,24 +57,19 @@ export function usesNamespaces({ launch }: System): boolean {
 
 /** Whether a system that turns out not to work in these namespaces may be given proxies instead. */
 export function canFallBackToProxies({ launch }: System, addressing: Addressing): boolean {
-  return (
-    addressing === 'loopback' &&
-    launch.sharesAddresses !== true &&
-    readPreference() !== 'namespaces'
-  );
+  return addressing === 'loopback' && !launch.sharesAddresses && readPreference() !== 'namespaces';
 }
 
 /** Chooses the simplest network that supports the system and its faults. Throws if there is none. */
 export function chooseNetworkMode(options: WorldOptions, reserved: PortsByNode): NetworkMode {
   const { launch, name } = options.system;
   if (options.isIsolated === true) return chooseIsolatedMode(options, reserved);
-  const mayNeedAddresses = (launch.fixedPorts ?? false) !== false;
+  const mayNeedAddresses = launch.fixedPorts !== false;
   if (launch.exchange !== undefined || !(options.linkFaults || mayNeedAddresses))
     return { kind: 'direct' };
   if (!prefersNamespaces(launch)) return { kind: options.linkFaults ? 'proxies' : 'direct' };
   const start = describeStart(options, reserved);
-  const hasFixedPorts =
-    launch.fixedPorts === 'auto' ? !start.passesPort : launch.fixedPorts === true;
+  const hasFixedPorts = launch.fixedPorts === 'auto' ? !start.passesPort : launch.fixedPorts;
   if (!hasFixedPorts && !options.linkFaults) return { kind: 'direct' };
   const { tools, problem } = findProblem(options, start.command) ?? findNamespaceSupport();
   if (tools !== undefined) {
@@ -90,7 +85,7 @@ export function chooseNetworkMode(options: WorldOptions, reserved: PortsByNode):
     warning: `${explain(need)}, or pass each node its \`port\` in \`command\` or \`env\``,
   };
   if (!options.linkFaults) return { kind: 'direct', ...warning };
-  if (launch.sharesAddresses === true) {
+  if (launch.sharesAddresses) {
     throw new Error(`${explain('advertise their addresses')}, or choose faults that spare links`);
   }
   return { kind: 'proxies', fallback: problem, ...warning };
@@ -106,7 +101,7 @@ function chooseIsolatedMode(options: WorldOptions, reserved: PortsByNode): Netwo
       `expected a network namespace for each node of ${name}, so that generated requests can reach nothing else, but ${problem.reason}; ${problem.remedy === undefined ? '' : `${problem.remedy}, or `}use --world sim`,
     );
   }
-  const hasFixedPorts = launch.fixedPorts === 'auto' ? !passesPort : launch.fixedPorts === true;
+  const hasFixedPorts = launch.fixedPorts === 'auto' ? !passesPort : launch.fixedPorts;
   return { kind: 'namespaces', tools, addressing: hasFixedPorts ? 'per-node' : 'loopback' };
 }
 
@@ -118,7 +113,7 @@ function readPreference(): string {
 
 /** Systems that dtest configures itself are known to use the proxies' addresses. */
 function prefersNamespaces(launch: Launch): boolean {
-  const mayBypassProxies = launch.mayBypassProxies === true || launch.sharesAddresses === true;
+  const mayBypassProxies = launch.mayBypassProxies || launch.sharesAddresses;
   return launch.exchange === undefined && (mayBypassProxies || readPreference() === 'namespaces');
 }
 

@@ -16,7 +16,7 @@ export function assertSupported({ system, keep, statements }: WorldOptions): voi
     );
   }
   assertProgramInstalled(system);
-  for (const database of system.launch.databases ?? []) {
+  for (const database of system.launch.databases) {
     const problem = database.checkInstalled();
     if (problem !== null) throw new Error(problem);
   }

@@ -40,7 +40,7 @@ export async function startStatementProxies(
   links: ClusterNetwork,
 ): Promise<LocalStatementProxies> {
   const { system, nodes, clientStatements = false } = context.options;
-  const { databases = [], ports: specs } = system.launch;
+  const { databases, ports: specs } = system.launch;
   const routes = listStatementRoutes(system, nodes);
   await using undo = new AsyncDisposableStack();
   const { ports } = undo.use(await reservePorts(routes.length));

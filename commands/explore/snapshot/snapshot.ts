@@ -18,7 +18,7 @@ export interface Snapshot extends AsyncDisposable {
 }
 
 /** Call it before the system starts, since `setup` already writes. */
-export function assertRestorable(databases: readonly Database[] = []): void {
+export function assertRestorable(databases: readonly Database[]): void {
   if (databases.every(({ protocol }) => protocol === 'redis')) {
     throw new UsageError(
       'expected a postgres() or mysql() role, whose rows a list of requests compares, got none; write a scenario with assertions',

@@ -40,6 +40,6 @@ export async function startServer(
 ): Promise<string> {
   const system = await findSystem(defineSystem({ name: 'server', roles: { db } }));
   const { nodes } = resources.use(await startOnStage({ system, nodes: ['n1'], linkFaults: false }));
-  const [database] = system.launch.databases ?? [];
+  const [database] = system.launch.databases;
   return database?.formatUrl(findDatabaseAddress(database, nodes)) ?? '';
 }

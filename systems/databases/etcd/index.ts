@@ -2,7 +2,7 @@ import { type Address, clientAddress } from '../../../core/cluster/cluster.ts';
 import { oneOf, integerSetting } from '../../../core/options/setting-kinds.ts';
 import { type Settings, readSettings } from '../../../core/options/settings.ts';
 import type { NodeConfig, System } from '../../../core/system/system.ts';
-import { createTraits } from '../../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../../core/system/defaults.ts';
 import { createEtcdClient } from './client.ts';
 import { formatAuthority } from './grpc-call.ts';
 import { openGrpc } from './grpc-session.ts';
@@ -54,7 +54,7 @@ export const etcd: System = {
     getDurability: (chosen) => (chosen['unsafe-no-fsync'] === 'true' ? 'unsynced' : 'synced'),
   }),
   settings,
-  launch: {
+  launch: createLaunch({
     ports: [
       { name: 'client', port: 2379, reachedBy: 'clients' },
       { name: 'peer', port: 2380, reachedBy: 'peers' },
@@ -66,7 +66,7 @@ export const etcd: System = {
       remedy: 'Install it (on Debian: apt-get install etcd-server), or use --world docker.',
     },
     sharesAddresses: true,
-  },
+  }),
 };
 
 function isSerializable(chosen: Settings): boolean {

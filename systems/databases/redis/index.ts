@@ -2,7 +2,7 @@ import { clientAddress } from '../../../core/cluster/cluster.ts';
 import { oneOf } from '../../../core/options/setting-kinds.ts';
 import { readSettings } from '../../../core/options/settings.ts';
 import type { System } from '../../../core/system/system.ts';
-import { createTraits } from '../../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../../core/system/defaults.ts';
 import { createRespClient } from '../../resp/client.ts';
 import { openResp } from '../../resp/connection.ts';
 import { createRespLoadClient } from '../../resp/load-client.ts';
@@ -42,7 +42,7 @@ export const redis: System = {
       readSettings([fsyncSetting], settings).fsync === 'always' ? 'synced' : 'unsynced',
   }),
   settings: [fsyncSetting],
-  launch: {
+  launch: createLaunch({
     ports: [{ name: 'client', port: 6379, reachedBy: 'clients' }],
     image: { kind: 'registry', reference: 'redis:7.0', packages: ['redis-server'] },
     command: ({ listen, dataDir }, settings) =>
@@ -55,5 +55,5 @@ export const redis: System = {
       name: 'redis-server',
       remedy: 'Install it (on Debian: apt-get install redis-server), or use --world docker.',
     },
-  },
+  }),
 };

@@ -87,7 +87,7 @@ function findShortcut({ mark, layout }: DirectoryContext): string | undefined {
  * and the temporary directories, and PostgreSQL rejects a directory on a Windows drive in WSL.
  */
 function findDatabasePath(id: NodeId, { options, mark }: DirectoryContext): string | undefined {
-  const { databases = [] } = options.system.launch;
+  const { databases } = options.system.launch;
   if (!databases.some(({ server }) => server === id)) return undefined;
   return resolve(findTemporaryRoot(), `dtest-${mark}-${id}`);
 }

@@ -14,6 +14,7 @@ import {
 import { listRoundTrips } from '../../../core/cluster/geography.ts';
 import type { Launch, System } from '../../../core/system/system.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
+import { createLaunch } from '../../../core/system/defaults.ts';
 import { reservePorts } from '../ports.ts';
 import { ask, heartbeats, openStage, split, startOnStage } from '../testing/heartbeats.ts';
 import { localWorld } from '../world.ts';
@@ -26,7 +27,7 @@ const nodes = ['n1', 'n2', 'n3'];
 function createDialers(launch: Partial<Launch> = {}): System {
   return {
     ...heartbeats,
-    launch: {
+    launch: createLaunch({
       ports: [{ name: 'client', port: 7000, reachedBy: 'both' }],
       image: { kind: 'bundled' },
       mayBypassProxies: true,
@@ -38,7 +39,7 @@ function createDialers(launch: Partial<Launch> = {}): System {
         `${listen.client!.port}`,
       ],
       ...launch,
-    },
+    }),
   };
 }
 

@@ -9,7 +9,7 @@ import type { Cluster, Link, Node } from '../../../core/cluster/cluster.ts';
 import { type NodeId, nodeIds } from '../../../core/cluster/node-id.ts';
 import type { System } from '../../../core/system/system.ts';
 import type { WorldOptions } from '../../../core/cluster/world.ts';
-import { createTraits } from '../../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../../core/system/defaults.ts';
 import { localWorld } from '../world.ts';
 import type { Heard, NodeConfig } from './heartbeat-node.ts';
 
@@ -40,7 +40,7 @@ export const heartbeats: System = {
   },
   settings: [],
   traits: createTraits(),
-  launch: {
+  launch: createLaunch({
     ports: [
       { name: 'client', port: 7000, reachedBy: 'clients' },
       { name: 'peer', port: 7001, reachedBy: 'peers' },
@@ -51,7 +51,7 @@ export const heartbeats: System = {
       program,
       JSON.stringify({ place, settings } satisfies NodeConfig),
     ],
-  },
+  }),
 };
 
 /** A local world with temporary directories for one test. */

@@ -30,7 +30,7 @@ export function whySimulatedFaultUnsupported(
     return 'it can restart a majority, and the system has `fullRestart: false`';
   const [kind, variant = ''] = fault.split(':');
   const stages = kind === 'ambush' ? ambushStages[variant] : undefined;
-  if (launch.isUserProgram !== true) {
+  if (!launch.isUserProgram) {
     if (!faultsOfPrograms.has(fault) && stages?.includes('protocol') !== false) return null;
     const advice = stages?.includes('real') === false ? '' : '; use --world local or docker';
     return `the simulator has it only for programs${advice}`;

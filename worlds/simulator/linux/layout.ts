@@ -60,7 +60,7 @@ export function configureNodes(
     launch.fixedPorts === 'auto'
       ? !isToldItsPort(launch, shared[0] as NodeConfig, settings)
       : launch.fixedPorts;
-  return hasFixedPorts === true
+  return hasFixedPorts
     ? configure((index, _, { port }) => ({ host: getNodeIp(index), port }))
     : shared;
 }

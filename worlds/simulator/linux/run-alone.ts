@@ -3,6 +3,7 @@ import type { NodeExit } from '../../../core/cluster/incarnation.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import type { Launch } from '../../../core/system/system.ts';
 import { defaultElectionMs } from '../../../core/simulation/environment.ts';
+import { createLaunch } from '../../../core/system/defaults.ts';
 import { defaultEnvironment } from '../environment.ts';
 import { createSimulation } from '../virtual-time.ts';
 import { virtualPaths } from './files/initial-files.ts';
@@ -24,12 +25,12 @@ export function runAlone(
   using created = createLinuxMachines({
     time,
     nodes: ['n1'],
-    launch: {
+    launch: createLaunch({
       ports: [],
       image: { kind: 'host' },
       command: () => [virtualPaths.program],
       ...launch,
-    },
+    }),
     settings: {},
     conditions,
     rng: rngOf(seed),

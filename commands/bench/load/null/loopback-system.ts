@@ -1,7 +1,7 @@
 import { clientAddress } from '../../../../core/cluster/cluster.ts';
 import { entryPath } from '../../../../core/entry-point.ts';
 import type { System } from '../../../../core/system/system.ts';
-import { createTraits } from '../../../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../../../core/system/defaults.ts';
 import { probeConnection } from '../../../../systems/custom/reachable.ts';
 import { createRespLoadClient } from '../../../../systems/resp/load-client.ts';
 import { nullSystem } from './null-system.ts';
@@ -29,7 +29,7 @@ export const loopbackSystem: System = {
       createRespLoadClient(() => clientAddress(target), options),
   },
   settings: [],
-  launch: {
+  launch: createLaunch({
     ports: [{ name: 'client', port: 7000, reachedBy: 'clients' }],
     image: { kind: 'bundled' },
     command: ({ nodeBinary, packageRoot, listen }) => [
@@ -37,5 +37,5 @@ export const loopbackSystem: System = {
       `${packageRoot}/${entryPath('commands/bench/load/null/loopback-server.ts')}`,
       JSON.stringify(listen.client),
     ],
-  },
+  }),
 };

@@ -1,7 +1,7 @@
 import type { Outcome } from '../../../../core/history/event.ts';
 import type { LoadClient } from '../../../../core/system/load-client.ts';
 import type { NodeStatus, System, LoadClientOptions } from '../../../../core/system/system.ts';
-import { createTraits } from '../../../../core/system/defaults.ts';
+import { createLaunch, createTraits } from '../../../../core/system/defaults.ts';
 
 /**
  * A system that responds immediately from a map in the generator's thread. It measures the
@@ -40,7 +40,7 @@ export const nullSystem: System = {
   },
   settings: [],
   traits: createTraits(),
-  launch: { ports: [], image: { kind: 'bundled' }, command: () => [] },
+  launch: createLaunch({ ports: [], image: { kind: 'bundled' }, command: () => [] }),
 };
 
 /** The node that is reported as leader. */

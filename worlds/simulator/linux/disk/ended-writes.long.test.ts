@@ -10,6 +10,7 @@ import { rngOf } from '../../../../core/math/rng.ts';
 import { defaultElectionMs } from '../../../../core/simulation/environment.ts';
 import { isInstalled } from '../../../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../../../core/testing/temporary-directory.ts';
+import { createLaunch } from '../../../../core/system/defaults.ts';
 import { defaultEnvironment } from '../../environment.ts';
 import { buildForSimulator } from '../../go/build.ts';
 import { createGoGuest } from '../../go/guest.ts';
@@ -47,7 +48,7 @@ async function isKept({ createGuest, command, losesPower = false }: Case, seed: 
   using created = createLinuxMachines({
     time,
     nodes: ['n1'],
-    launch: { ports: [], image: { kind: 'host' }, cwd, command: () => command },
+    launch: createLaunch({ ports: [], image: { kind: 'host' }, cwd, command: () => command }),
     settings: {},
     conditions: defaultEnvironment,
     rng: rngOf(seed),
