@@ -1,4 +1,5 @@
 import type { Nemesis } from '../core/faults/nemesis.ts';
+import { type CompleteNemesis, completeNemesis } from '../core/faults/complete-nemesis.ts';
 import { ambush } from './ambush.ts';
 import { clock } from './clock.ts';
 import { congestion } from './congestion.ts';
@@ -23,8 +24,7 @@ import { upgrade } from './upgrade.ts';
 import { wallClock } from './wall-clock.ts';
 import { wipe } from './wipe.ts';
 
-/** All built-in nemeses by name. */
-export const nemeses: Readonly<Record<string, Nemesis>> = {
+const declared: Readonly<Record<string, Nemesis>> = {
   partition,
   kill,
   pause,
@@ -51,3 +51,8 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   statement,
   duplicate,
 };
+
+/** All built-in nemeses by name. */
+export const nemeses: Readonly<Record<string, CompleteNemesis>> = Object.fromEntries(
+  Object.entries(declared).map(([name, nemesis]) => [name, completeNemesis(nemesis)]),
+);

@@ -4,6 +4,7 @@ import type { Plan } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
 import { type RecordEntry, createUntried } from '../core/verdict/obligations.ts';
+import { completeNemesis } from '../core/faults/complete-nemesis.ts';
 import { ambush } from '../nemesis/ambush.ts';
 import { minTimeForElectionsMs } from '../runner/faults/election-plan.ts';
 import { whyFaultUnsupported } from './worlds/compatibility.ts';
@@ -23,7 +24,7 @@ export function findElectingRole({ traits }: System, nodes: number): Role | unde
 
 /** Why the default faults do not aim at elections, and how to change that; null if they do. */
 export function whyElectionsUnaimed(system: System, { world, timeMs }: RunShape): string | null {
-  if (!isAvailableIn(world, ambush)) return 'they need --world local or docker';
+  if (!isAvailableIn(world, completeNemesis(ambush))) return 'they need --world local or docker';
   const unsupported = whyFaultUnsupported(system, ambush.name, world);
   if (unsupported !== null) return unsupported;
   return timeMs < minTimeForElectionsMs

@@ -1,12 +1,12 @@
 // The faults that `--nemesis` leaves out with a minus sign, as in `all,-power`.
 import { UsageError } from '../core/failure.ts';
-import type { Nemesis } from '../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../core/faults/complete-nemesis.ts';
 import { findNearest } from '../core/options/nearest.ts';
 import { faultAliases } from '../nemesis/catalog.ts';
 import { nemeses } from '../nemesis/index.ts';
 import type { NemesisChoice } from '../runner/faults/fault-plan.ts';
 
-type KnownFaults = Readonly<Record<string, Nemesis>>;
+type KnownFaults = Readonly<Record<string, CompleteNemesis>>;
 
 /** A value of `--nemesis` leaves out every fault that it names. */
 export class NoFaultsLeftError extends UsageError {}
@@ -26,8 +26,8 @@ export function removeExcludedFaults(
   known: KnownFaults = nemeses,
 ): NemesisChoice[] {
   const excluded = new Set(listExclusions(text).flatMap((name) => resolveName(name, known)));
-  const isExcluded = ({ name: kind, selection }: Nemesis, variant: string): boolean =>
-    [kind, variant, `${kind}:${variant}`, ...(selection?.includedFaults?.[variant] ?? [])].some(
+  const isExcluded = ({ name: kind, selection }: CompleteNemesis, variant: string): boolean =>
+    [kind, variant, `${kind}:${variant}`, ...(selection.includedFaults?.[variant] ?? [])].some(
       (name) => excluded.has(name),
     );
   return choices.flatMap((choice) => {

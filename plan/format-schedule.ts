@@ -1,4 +1,5 @@
-import { type Fault, type Nemesis, isRelativeToLeader } from '../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../core/faults/complete-nemesis.ts';
+import { type Fault, isRelativeToLeader } from '../core/faults/nemesis.ts';
 import type { Topology } from '../core/system/roles.ts';
 import type { Plan, PlannedFault } from '../core/run/run.ts';
 import { getEndMs } from '../runner/faults/fault-sequence.ts';
@@ -15,7 +16,7 @@ export const finalRestart: ScheduledFault = { fault: 'kill:all', at: 'end' };
 /** Writes all faults of a plan as a schedule. */
 export function formatSchedule(
   plan: Plan,
-  nemeses: Readonly<Record<string, Nemesis>>,
+  nemeses: Readonly<Record<string, CompleteNemesis>>,
 ): ScheduledFault[] {
   const faults = plan.faults.map((each) => formatFault(each, nemeses[each.kind], plan));
   return plan.fullRestart === true ? [...faults, finalRestart] : faults;
@@ -24,7 +25,7 @@ export function formatSchedule(
 /** Writes a planned fault as the entry of a schedule that gives the same fault. */
 export function formatFault(
   planned: PlannedFault,
-  nemesis: Nemesis | undefined,
+  nemesis: CompleteNemesis | undefined,
   topology: Topology,
 ): ScheduledFault {
   const { kind, variant, role, peerRole, nodes, leader, intensity, file, fault } = planned;
@@ -59,7 +60,11 @@ function formatTimes(
 /** Finds a variant that gives this very fault if only its nodes are named, which is easier to edit. */
 function findPlainVariant(
   { variant: own, targets, data }: Fault,
-  context: { readonly nemesis: Nemesis; readonly topology: Topology; readonly draw: number },
+  context: {
+    readonly nemesis: CompleteNemesis;
+    readonly topology: Topology;
+    readonly draw: number;
+  },
 ): string | undefined {
   if (targets.length === 0) return undefined;
   return (isRelativeToLeader(own) ? context.nemesis.variants : [own]).find((variant) => {

@@ -3,13 +3,14 @@
 import type { WorldName } from '../core/cluster/cluster.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
 import { UsageError } from '../core/failure.ts';
-import { type Nemesis, targetsLeader } from '../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../core/faults/complete-nemesis.ts';
+import { targetsLeader } from '../core/faults/nemesis.ts';
 import type { PlannedFault } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
 import { areWritersHidden } from '../runner/faults/failover.ts';
 
 /** Whether a variant means nothing unless the leader is known. */
-export function dependsOnLeader(nemesis: Nemesis, variant: string): boolean {
+export function dependsOnLeader(nemesis: CompleteNemesis, variant: string): boolean {
   return targetsLeader(nemesis, variant) || variant === 'follower';
 }
 

@@ -1,11 +1,12 @@
-import { type Fault, type Nemesis, isRelativeToLeader } from '../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../core/faults/complete-nemesis.ts';
+import { type Fault, isRelativeToLeader } from '../core/faults/nemesis.ts';
 import { type NodeId, nodeIds } from '../core/cluster/node-id.ts';
 import { rngOf } from '../core/math/rng.ts';
 import type { Topology } from '../core/system/roles.ts';
 import { listNamedNodes } from '../runner/faults/fault-nodes.ts';
 
 interface Candidate {
-  readonly nemesis: Nemesis;
+  readonly nemesis: CompleteNemesis;
   readonly variant: string;
   readonly topology: Topology;
   /** The seed of the fault. Default: 0. */
@@ -33,7 +34,7 @@ export function targetsExactly(named: readonly NodeId[], candidate: Candidate): 
   const fault = isRelativeToLeader(variant) ? null : chooseOnNodes(named, candidate);
   if (fault === null) return false;
   // Clock faults do not stop a node, so their nodes are in `data` and not in `targets`.
-  const changesClock = nemesis.requires?.changes?.endsWith('clock') === true;
+  const changesClock = nemesis.requires.changes?.endsWith('clock') === true;
   const targets = new Set(changesClock ? listNamedNodes(fault) : fault.targets);
   return targets.size === new Set(named).size && named.every((node) => targets.has(node));
 }

@@ -9,7 +9,8 @@ import {
 } from '../core/faults/mechanisms.ts';
 import type { Database } from '../core/system/database.ts';
 import { findNearest } from '../core/options/nearest.ts';
-import { type Nemesis, targetsLeader } from '../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../core/faults/complete-nemesis.ts';
+import { targetsLeader } from '../core/faults/nemesis.ts';
 import type { LeaderScope } from './leader-faults.ts';
 import {
   type Role,
@@ -35,7 +36,7 @@ type Aim = Pick<NemesisChoice, 'role' | 'nodes' | 'peerRole'>;
 /** The context that determines which faults are available. */
 export interface NemesisScope extends LeaderScope {
   /** All nemeses by name. Default: the bundled ones. */
-  readonly known?: Readonly<Record<string, Nemesis>>;
+  readonly known?: Readonly<Record<string, CompleteNemesis>>;
   readonly world: WorldName;
   readonly mode: Mode;
   readonly topology: Topology;
@@ -220,7 +221,7 @@ function listRoleNames({ topology: { roles = [] } }: NemesisScope): string[] {
   return roles.map(({ name }) => name);
 }
 
-function findNemesis(name: string, { known = nemeses }: NemesisScope): Nemesis | undefined {
+function findNemesis(name: string, { known = nemeses }: NemesisScope): CompleteNemesis | undefined {
   return Object.hasOwn(known, name) ? known[name] : undefined;
 }
 
@@ -239,7 +240,7 @@ export function chooseFaultOfRole(named: NamedFault, scope: NemesisScope): Nemes
   const variants =
     variant === undefined
       ? listDefaultVariants(nemesis, aim, scope)
-      : [nemesis.selection?.resolveVariant?.(variant, nemesis.variants) ?? variant];
+      : [nemesis.selection.resolveVariant?.(variant, nemesis.variants) ?? variant];
   for (const each of variants) assertVariantAvailable(nemesis, each, scope);
   const choice = { nemesis, variants, ...aim };
   assertFitsRoles(choice, scope);
@@ -247,13 +248,16 @@ export function chooseFaultOfRole(named: NamedFault, scope: NemesisScope): Nemes
 }
 
 function assertFitsRoles({ nemesis, variants, ...aim }: NemesisChoice, scope: NemesisScope): void {
-  const { name, selection: { betweenRoles } = {} } = nemesis;
+  const {
+    name,
+    selection: { betweenRoles },
+  } = nemesis;
   if (aim.peerRole !== undefined && betweenRoles === undefined) {
     throw new UsageError(
       `expected one role after the fault "${name}", got "${formatAim(aim, scope.topology)}"`,
     );
   }
-  if (nemesis.requires?.intercepts && scope.databases?.some(({ role }) => role === aim.role)) {
+  if (nemesis.requires.intercepts && scope.databases?.some(({ role }) => role === aim.role)) {
     throw new UsageError(
       `expected a role that is not a database after the fault "${name}", got "${formatAim(aim, scope.topology)}"; statement:CALLER/${aim.role ?? ''} disturbs the statements to it`,
     );
@@ -286,24 +290,21 @@ function assertFitsRoles({ nemesis, variants, ...aim }: NemesisChoice, scope: Ne
 }
 
 function hasEnoughNodes(
-  { selection }: Nemesis,
+  { selection }: CompleteNemesis,
   variant: string,
   aim: Aim,
   scope: NemesisScope,
 ): boolean {
-  if (selection?.threeNodeVariants?.includes(variant) !== true) return true;
+  if (!selection.threeNodeVariants.includes(variant)) return true;
   return listTargetRoles(aim, scope).some(({ nodes }) => nodes.length >= 3);
 }
 
-function meetsClients({ requires }: Nemesis, aim: Aim, scope: NemesisScope): boolean {
-  return (
-    requires?.cutsClients !== true ||
-    listTargetRoles(aim, scope).some(({ hasClients }) => hasClients)
-  );
+function meetsClients({ requires }: CompleteNemesis, aim: Aim, scope: NemesisScope): boolean {
+  return !requires.cutsClients || listTargetRoles(aim, scope).some(({ hasClients }) => hasClients);
 }
 
 function fitsNodes(
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   variant: string,
   { nodes }: Aim,
   { topology }: NemesisScope,
@@ -358,7 +359,7 @@ function describeUnknownFault(name: string, { known = nemeses }: NemesisScope): 
 function findRelatedFault(
   name: string,
   names: readonly string[],
-  known: Readonly<Record<string, Nemesis>>,
+  known: Readonly<Record<string, CompleteNemesis>>,
 ): string | undefined {
   const words = name.toLowerCase().split(/[-_ ]/).reverse();
   const variants = Object.values(known).flatMap((nemesis) =>
@@ -399,35 +400,36 @@ function listAllFaults(scope: NemesisScope): readonly string[] {
       scope.impossible(nemesis.name) === null &&
       listAllowedVariants(nemesis, scope).length > 0 &&
       meetsClients(nemesis, {}, scope) &&
-      (nemesis.selection?.isStateTriggered !== true || scope.aims === true) &&
+      (!nemesis.selection.isStateTriggered || scope.aims === true) &&
       scope.outside(nemesis.name) === null,
   );
   return all.map(({ name }) => name);
 }
 
 /** The variants that a fault's name alone selects. */
-function listDefaultVariants(nemesis: Nemesis, aim: Aim, scope: NemesisScope): readonly string[] {
-  const { optInVariants = [], optInForProtocols = [], betweenRoles } = nemesis.selection ?? {};
+function listDefaultVariants(
+  nemesis: CompleteNemesis,
+  aim: Aim,
+  scope: NemesisScope,
+): readonly string[] {
+  const { optInVariants, optInForProtocols, betweenRoles } = nemesis.selection;
   return listAllowedVariants(nemesis, scope)
     .filter((variant) =>
       aim.peerRole === undefined
         ? !optInVariants.includes(variant) && hasEnoughNodes(nemesis, variant, aim, scope)
         : betweenRoles?.defaults.includes(variant),
     )
-    .filter((variant) => nemesis.selection?.standaloneVariants?.includes(variant) !== true)
+    .filter((variant) => !nemesis.selection.standaloneVariants.includes(variant))
     .filter((variant) => fitsNodes(nemesis, variant, aim, scope))
     .filter((variant) => scope.isProtocol !== true || !optInForProtocols.includes(variant))
     .filter((variant) => scope.hasNoLeader !== true || !needsLeader(nemesis, variant));
 }
 
-function needsLeader(nemesis: Nemesis, variant: string): boolean {
-  return (
-    targetsLeader(nemesis, variant) ||
-    nemesis.selection?.electionVariants?.includes(variant) === true
-  );
+function needsLeader(nemesis: CompleteNemesis, variant: string): boolean {
+  return targetsLeader(nemesis, variant) || nemesis.selection.electionVariants.includes(variant);
 }
 
-function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly string[] {
+function listAllowedVariants(nemesis: CompleteNemesis, scope: NemesisScope): readonly string[] {
   const mechanisms = getMechanisms(nemesis, scope);
   const available = nemesis.variants.filter(
     (variant) =>
@@ -438,23 +440,22 @@ function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly st
 }
 
 /** Returns the mechanisms that decide a fault's default variants. Links between network namespaces carry packets. */
-function getMechanisms(nemesis: Nemesis, scope: NemesisScope): MechanismTexts {
+function getMechanisms(nemesis: CompleteNemesis, scope: NemesisScope): MechanismTexts {
   const { mechanisms, namespaceMechanisms } = worldTraits[scope.world];
-  if (namespaceMechanisms === undefined || nemesis.requires?.impairsLinks !== true)
-    return mechanisms;
+  if (namespaceMechanisms === undefined || !nemesis.requires.impairsLinks) return mechanisms;
   return scope.hasPacketLinks?.() === true ? namespaceMechanisms : mechanisms;
 }
 
 function restrictToMode(
   variants: readonly string[],
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   { mode }: NemesisScope,
 ): readonly string[] {
-  const { selection: { minorityVariants: minority = [] } = {} } = nemesis;
+  const { minorityVariants: minority } = nemesis.selection;
   return mode === 'safety' ? variants : minority.filter((variant) => variants.includes(variant));
 }
 
-function assertFaultAvailable(nemesis: Nemesis, scope: NemesisScope): void {
+function assertFaultAvailable(nemesis: CompleteNemesis, scope: NemesisScope): void {
   const { world } = scope;
   const reason = scope.impossible(nemesis.name);
   if (reason !== null) throw new UsageError(`the fault "${nemesis.name}" is impossible: ${reason}`);
@@ -464,7 +465,11 @@ function assertFaultAvailable(nemesis: Nemesis, scope: NemesisScope): void {
   );
 }
 
-function assertVariantAvailable(nemesis: Nemesis, variant: string, scope: NemesisScope): void {
+function assertVariantAvailable(
+  nemesis: CompleteNemesis,
+  variant: string,
+  scope: NemesisScope,
+): void {
   const { name, variants } = nemesis;
   if (!variants.includes(variant)) {
     const roles = listRoleNames(scope);

@@ -1,6 +1,6 @@
 // Lists what a user has asked for, from the options and the system file alone.
 import { hasLogs } from '../core/cluster/world-traits.ts';
-import type { Nemesis } from '../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../core/faults/complete-nemesis.ts';
 import type { OpName } from '../core/history/event.ts';
 import type { Plan, Results } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
@@ -121,7 +121,11 @@ function listClaimedFaults({ parts, choices }: ResolvedTest, { world }: Plan): O
 }
 
 /** Replaces an alias, such as `latency`, with the first of its faults that the plan has. */
-function resolveAlias(fault: string, plan: Plan, known: Readonly<Record<string, Nemesis>>): string {
+function resolveAlias(
+  fault: string,
+  plan: Plan,
+  known: Readonly<Record<string, CompleteNemesis>>,
+): string {
   const [kind = fault, ...details] = fault.split(':');
   if (Object.hasOwn(known, kind)) return fault;
   const planned = new Set(plan.nemesis.map((name) => name.split(':')[0]));

@@ -11,6 +11,7 @@ import {
 } from '../core/system/roles.ts';
 import type { System } from '../core/system/system.ts';
 import type { Workload } from '../core/workload/workload.ts';
+import { completeNemesis } from '../core/faults/complete-nemesis.ts';
 import { ambush } from '../nemesis/ambush.ts';
 import { getNemeses } from './registry/parts.ts';
 import { removeExcludedFaults } from './excluded-faults.ts';
@@ -26,7 +27,7 @@ const maxQuickDelayMs = 5;
 export function hasDefaultHandovers(system: System, nodes: number, nemesis: string): boolean {
   const quorums = listFailoverRoles({ nodes, roles: system.traits.roles });
   if (!hasAllFaults(nemesis) || quorums.every((role) => countMinority(role) === 0)) return false;
-  const choice = { nemesis: ambush, variants: [handoverVariant] };
+  const choice = { nemesis: completeNemesis(ambush), variants: [handoverVariant] };
   return removeExcludedFaults([choice], nemesis, getNemeses(system)).length > 0;
 }
 

@@ -54,7 +54,7 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
   const { hasRealProcesses, startsNodes } = worldTraits[scope.world];
   if (
     file !== undefined &&
-    (!hasRealProcesses || choices.some(({ nemesis }) => nemesis.selection?.takesFile !== true))
+    (!hasRealProcesses || choices.some(({ nemesis }) => !nemesis.selection.takesFile))
   ) {
     throw new Error('expected "file" only with the fault "corrupt", in --world local or docker');
   }

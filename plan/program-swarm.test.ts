@@ -3,11 +3,14 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Role } from '../core/system/roles.ts';
 import type { System } from '../core/system/system.ts';
 import { createTraits } from '../core/system/defaults.ts';
-import { ambush } from '../nemesis/ambush.ts';
-import { disk } from '../nemesis/disk.ts';
-import { pause } from '../nemesis/pause.ts';
-import { stop } from '../nemesis/stop.ts';
+import { type CompleteNemesis, completeNemesis } from '../core/faults/complete-nemesis.ts';
+import { nemeses } from '../nemesis/index.ts';
 import { type ProgramSwarmOptions, listProfilesForProgram } from './program-swarm.ts';
+
+const ambush = nemeses.ambush!;
+const disk = nemeses.disk!;
+const pause = nemeses.pause!;
+const stop = nemeses.stop!;
 
 /** Returns the mean length of a seed, and the fraction of seeds in which a fault may restart nodes again and again. */
 function summarizeProfiles(hasCostlyStarts: boolean) {
@@ -55,7 +58,7 @@ it.each([1, 3])('plans no disk fault for %d nodes without data files', (nodes) =
   expect(countWithDisk(true)).toBe(0);
 });
 
-const compact = { name: 'compact' } as Nemesis;
+const compact = completeNemesis({ name: 'compact' } as Nemesis);
 const withAction = {
   driver: {},
   traits: createTraits(),
@@ -67,7 +70,7 @@ it.each([1, 3])("an operator's action on %d nodes meets crashes, stalls and stop
   const partners = profiles
     .filter(({ fewFaults }) => fewFaults?.[0]?.(compact, 'cluster') === true)
     .flatMap(({ fewFaults = [] }) => fewFaults);
-  const meets = (nemesis: Nemesis, variant: string): boolean =>
+  const meets = (nemesis: CompleteNemesis, variant: string): boolean =>
     partners.some((fits) => fits(nemesis, variant));
   expect([meets(ambush, 'kill'), meets(ambush, 'stall'), meets(stop, 'one')]).not.toContain(false);
 });

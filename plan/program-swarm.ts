@@ -10,7 +10,7 @@
 // failover, and one that is much longer only adds heartbeats to simulate.
 import { isScripted } from '../core/faults/ambush.ts';
 import { handoverVariant } from '../core/faults/handover.ts';
-import type { Nemesis } from '../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../core/faults/complete-nemesis.ts';
 import type { System } from '../core/system/system.ts';
 import { hasAllFaults, namesFault } from './nemesis-choice.ts';
 import { countClientNodes, echoClientsPerNode, hasDefaultHandovers } from './plan-handovers.ts';
@@ -33,7 +33,7 @@ const minTimeoutMs = 300;
  */
 const rates = { min: 5, max: 200 };
 
-const isElectionAmbush = ({ name }: Nemesis, variant: string): boolean =>
+const isElectionAmbush = ({ name }: CompleteNemesis, variant: string): boolean =>
   name === 'ambush' && isScripted(variant);
 const isCrash = anyOf('ambush:kill', 'ambush:power');
 /** Within one fault, these restart nodes again and again. */

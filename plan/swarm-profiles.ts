@@ -1,4 +1,4 @@
-import type { Nemesis } from '../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../core/faults/complete-nemesis.ts';
 import type { Rng } from '../core/math/rng.ts';
 import type { Plan } from '../core/run/run.ts';
 import { randomEnvironment } from '../worlds/simulator/environment.ts';
@@ -24,11 +24,11 @@ export interface SwarmProfile {
   /** Default: that of the command. */
   readonly opsPerKey?: readonly number[];
   /** The seed chooses one fault for each of these predicates, and no other faults. */
-  readonly fewFaults?: readonly ((nemesis: Nemesis, variant: string) => boolean)[];
+  readonly fewFaults?: readonly ((nemesis: CompleteNemesis, variant: string) => boolean)[];
   /** The seed has this fault and no other, if `all` includes its kind. */
   readonly onlyFault?: Readonly<Record<'kind' | 'variant', string>>;
   /** The faults that a seed leaves out unless `fewFaults` chooses them. Default: none. */
-  readonly omits?: (nemesis: Nemesis, variant: string) => boolean;
+  readonly omits?: (nemesis: CompleteNemesis, variant: string) => boolean;
   /**
    * Whether half of the settings get their extreme values, and `fewFaults` may also choose opt-in
    * variants and administrative requests. Default: false.
@@ -90,9 +90,9 @@ const split: SwarmProfile = {
   intervalsMs: [500, 500, 1000],
   hasSmallBatches: false,
   fewFaults: [
-    ({ requires: { cutsLinks } = {}, selection: { leaderVariant: atLeader } = {} }, variant) =>
-      cutsLinks === true && [atLeader, 'lag'].includes(variant),
-    ({ requires: { cutsLinks } = {} }) => cutsLinks === true,
+    ({ requires: { cutsLinks }, selection: { leaderVariant: atLeader } }, variant) =>
+      cutsLinks && [atLeader, 'lag'].includes(variant),
+    ({ requires: { cutsLinks } }) => cutsLinks,
   ],
   setting(values, rng, name) {
     const isSize = !name.endsWith('Ms') && !Number.isNaN(smallestOf(values));
@@ -159,7 +159,9 @@ const reconfiguration: SwarmProfile = {
 };
 
 /** Matches faults by their names in `--nemesis`: a kind, or a kind with a variant. */
-export function anyOf(...names: readonly string[]): (nemesis: Nemesis, variant: string) => boolean {
+export function anyOf(
+  ...names: readonly string[]
+): (nemesis: CompleteNemesis, variant: string) => boolean {
   return ({ name }, variant) => names.includes(name) || names.includes(`${name}:${variant}`);
 }
 

@@ -207,9 +207,9 @@ function pickProfileFaults(
     return own.map(({ nemesis }) => ({ nemesis, variants: [onlyFault.variant] }));
   }
   const candidates = kinds
-    .filter(({ nemesis }) => isFocused || nemesis.effects?.needsQuorumToHeal !== true)
+    .filter(({ nemesis }) => isFocused || !nemesis.effects.needsQuorumToHeal)
     .flatMap(({ nemesis, variants }) => {
-      const optIn = isFocused ? (nemesis.selection?.optInVariants ?? []) : [];
+      const optIn = isFocused ? nemesis.selection.optInVariants : [];
       return [...variants, ...optIn].map((variant) => ({ nemesis, variant }));
     });
   if (isFocused && !candidates.some(({ nemesis, variant }) => fewFaults[0]?.(nemesis, variant))) {

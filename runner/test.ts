@@ -2,7 +2,8 @@ import type { Clock } from '../core/time/clock.ts';
 import type { Paging } from '../core/history/event-log.ts';
 import type { HistoryEvent } from '../core/history/event.ts';
 import type { OpenLoadBalancer } from '../core/system/load-balancer.ts';
-import type { Nemesis, StatusSample } from '../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../core/faults/complete-nemesis.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import type { Plan } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
@@ -16,7 +17,7 @@ export interface Test {
   readonly workload: Workload;
   readonly world: World;
   /** The kinds of faults that the plan names. */
-  readonly nemeses: ReadonlyMap<string, Nemesis>;
+  readonly nemeses: ReadonlyMap<string, CompleteNemesis>;
   readonly clock: Clock;
   /** Whether the heap is too full to record more, if the check will need this much besides. Default: never. */
   readonly isHeapFull?: (reservedBytes: number) => boolean;

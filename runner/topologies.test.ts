@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../core/json.ts';
 import type { Role, RoleKind } from '../core/system/roles.ts';
+import { completeNemesis } from '../core/faults/complete-nemesis.ts';
 import { unreachable } from '../nemesis/unreachable.ts';
 import { parseLeadership } from '../systems/custom/leadership.ts';
 import { listFaultScopes } from './faults/fault-scopes.ts';
@@ -303,7 +304,7 @@ it('`unreachable` hits only nodes that clients talk to', () => {
   const observer = { leaders: () => [], countShards: () => 0 } as unknown as Observer;
   const planned = { kind: 'unreachable', variant: 'one', atMs: 0, durationMs: 1, draw: 1 };
   const options = { nodes: ['n1', 'n2', 'n3'], roles, faulted: new Set<string>(), observer };
-  const scopes = listFaultScopes(planned, unreachable, options);
+  const scopes = listFaultScopes(planned, completeNemesis(unreachable), options);
   expect(scopes.map(({ nodes }) => nodes)).toEqual([['n2', 'n3']]);
 });
 

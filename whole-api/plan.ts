@@ -123,7 +123,7 @@ function planFaults(
 
 function orderCycle(kinds: readonly NemesisChoice[], rng: Rng): NemesisChoice[] {
   const order = rng.shuffle(kinds);
-  const lastRestart = order.findLast(({ nemesis }) => nemesis.effects?.holdsProcess === 'down');
+  const lastRestart = order.findLast(({ nemesis }) => nemesis.effects.holdsProcess === 'down');
   return lastRestart === undefined
     ? order
     : [...order.filter((each) => each !== lastRestart), lastRestart];

@@ -6,7 +6,7 @@ import { checkerUsage } from '../../checkers/usage.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import { formatDefault } from '../../core/options/settings.ts';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
 import { faultAliases, findFaultGroup, listFaultAliases } from '../../nemesis/catalog.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
@@ -171,7 +171,7 @@ function describeWorkload(
   };
 }
 
-function describeFault(nemesis: Nemesis): Entry {
+function describeFault(nemesis: CompleteNemesis): Entry {
   const {
     name,
     summary,
@@ -190,7 +190,7 @@ function describeFault(nemesis: Nemesis): Entry {
     variants,
     aliases,
     worlds: listSupportingWorlds(nemesis),
-    prerequisites: requires?.prerequisites ?? null,
+    prerequisites: requires.prerequisites ?? null,
     more: [
       `variants: ${variants.map((variant) => `${name}:${variant}`).join(', ')}`,
       ...Object.entries(variantSummaries).map(([variant, text]) => `${name}:${variant}: ${text}`),
@@ -198,8 +198,8 @@ function describeFault(nemesis: Nemesis): Entry {
       ...[...groupWorldsByMeans(nemesis)].map(
         ([means, worlds]) => `${worlds.join(', ')}: ${means}`,
       ),
-      ...(requires?.prerequisites === undefined ? [] : [`requires ${requires.prerequisites}`]),
-      ...(effects?.violatesAssumption === undefined
+      ...(requires.prerequisites === undefined ? [] : [`requires ${requires.prerequisites}`]),
+      ...(effects.violatesAssumption === undefined
         ? []
         : ['not included in --nemesis all: systems may assume that it never happens']),
       ...details,

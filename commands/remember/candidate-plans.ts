@@ -69,7 +69,7 @@ function addUnconditionalFaults(flags: PlanFlags, system: System): PlanFlags {
 /** Returns undefined unless the fault waits for a mistake of the system. */
 function findUnconditionalFault(fault: string, system: System): string | undefined {
   const [name = '', variant = ''] = fault.split(':');
-  const other = getNemeses(system)[name]?.selection?.unconditionalVariants?.[variant];
+  const other = getNemeses(system)[name]?.selection.unconditionalVariants?.[variant];
   return other === undefined ? undefined : `${name}:${other}`;
 }
 

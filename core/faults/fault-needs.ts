@@ -1,4 +1,5 @@
-import type { FaultRequirements, Nemesis } from './nemesis.ts';
+import type { CompleteNemesis } from './complete-nemesis.ts';
+import type { FaultRequirements } from './nemesis.ts';
 import type { Settings } from '../options/settings.ts';
 
 /**
@@ -30,22 +31,20 @@ export interface FaultNeeds {
 export type Upgrade = Readonly<{ settings: Settings; image?: string }>;
 
 /** Whether a fault works only on links that are streams of bytes. */
-export function isStreamFault(nemesis: Nemesis | undefined, variant: string): boolean {
-  return nemesis?.requires?.streamVariants?.includes(variant) === true;
+export function isStreamFault(nemesis: CompleteNemesis | undefined, variant: string): boolean {
+  return nemesis?.requires.streamVariants.includes(variant) === true;
 }
 
 /** Determines what a world must prepare so that these nemeses can inject their faults. */
-export function collectFaultNeeds(nemeses: readonly (Nemesis | undefined)[]): FaultNeeds {
+export function collectFaultNeeds(nemeses: readonly (CompleteNemesis | undefined)[]): FaultNeeds {
+  const all = nemeses.flatMap((nemesis) => nemesis?.requires ?? []);
   return {
-    linkFaults: nemeses.some(
-      (nemesis) =>
-        nemesis?.requires?.cutsLinks === true || nemesis?.requires?.holdsTraffic === true,
-    ),
-    linkImpairments: nemeses.some((nemesis) => nemesis?.requires?.impairsLinks === true),
-    clientFaults: nemeses.some((nemesis) => nemesis?.requires?.cutsClients === true),
-    nameFaults: nemeses.some((nemesis) => nemesis?.requires?.withdrawsNames === true),
-    statements: nemeses.some((nemesis) => nemesis?.requires?.intercepts !== undefined),
-    clientStatements: nemeses.some((nemesis) => nemesis?.requires?.intercepts === 'all'),
-    changed: [...new Set(nemeses.flatMap((nemesis) => nemesis?.requires?.changes ?? []))],
+    linkFaults: all.some(({ cutsLinks, holdsTraffic }) => cutsLinks || holdsTraffic),
+    linkImpairments: all.some(({ impairsLinks }) => impairsLinks),
+    clientFaults: all.some(({ cutsClients }) => cutsClients),
+    nameFaults: all.some(({ withdrawsNames }) => withdrawsNames),
+    statements: all.some(({ intercepts }) => intercepts !== undefined),
+    clientStatements: all.some(({ intercepts }) => intercepts === 'all'),
+    changed: [...new Set(all.flatMap(({ changes }) => changes ?? []))],
   };
 }

@@ -1,6 +1,7 @@
 import type { Cluster, Node } from '../cluster/cluster.ts';
 import { messageOf } from '../message-of.ts';
-import type { Nemesis, NodeMechanism } from './nemesis.ts';
+import type { CompleteNemesis } from './complete-nemesis.ts';
+import type { NodeMechanism } from './nemesis.ts';
 import { rngOf } from '../math/rng.ts';
 
 /**
@@ -35,7 +36,7 @@ export async function tryMechanism(cluster: Cluster, mechanism: NodeMechanism): 
  */
 export async function assertFaultsWork(
   faults: readonly { readonly kind: string; readonly variant: string }[],
-  nemeses: Iterable<Nemesis>,
+  nemeses: Iterable<CompleteNemesis>,
   cluster: Cluster,
 ): Promise<void> {
   for (const nemesis of nemeses) {

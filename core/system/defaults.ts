@@ -1,8 +1,6 @@
 // The defaults of a system. They are applied where it is built, so that its readers need not know them.
+import { type Declared, applyDefaults } from '../collections/apply-defaults.ts';
 import type { Launch, SystemTraits } from './system.ts';
-
-/** What a system states. It may leave out any field, or pass it as undefined. */
-export type Declared<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | undefined };
 
 const defaultTraits: SystemTraits = {
   mayBeAskedToExit: false,
@@ -51,12 +49,4 @@ export function createLaunch(
 ): Launch {
   const { ports, image, command } = declared;
   return applyDefaults<Launch>({ ...defaultLaunch, ports, image, command }, declared);
-}
-
-function applyDefaults<Fields extends object>(
-  defaults: Fields,
-  declared: Declared<Fields>,
-): Fields {
-  const stated = Object.entries(declared).filter(([, value]) => value !== undefined);
-  return { ...defaults, ...Object.fromEntries(stated) };
 }

@@ -16,7 +16,7 @@ import type { ReadKey, StateSummary, SummarizeState } from '../protocol/state-su
 import type { CoveragePoint } from '../protocol/coverage-point.ts';
 import type { KnownNode } from '../cluster/known-node.ts';
 import type { LoadClient, LoadTarget, OnEnd } from './load-client.ts';
-import type { Nemesis } from '../faults/nemesis.ts';
+import type { CompleteNemesis } from '../faults/complete-nemesis.ts';
 import type { FileSystemRules } from '../simulation/environment.ts';
 import type { NodeId } from '../cluster/node-id.ts';
 import type { StartKind } from '../cluster/incarnation-start.ts';
@@ -269,7 +269,7 @@ export interface WeakerMode {
 /** The workloads and faults that only this system has. */
 export interface Extensions {
   readonly workloads?: readonly WorkloadDefinition[];
-  readonly nemeses?: readonly Nemesis[];
+  readonly nemeses?: readonly CompleteNemesis[];
 }
 
 /**

@@ -111,7 +111,7 @@ const sharedNames = new Set(['cassandra', 'consul', 'mongodb', 'valkey-cluster']
 
 /** Faults that depend on a system's own API, so that a custom system supplies them. */
 const suppliedFaults = new Set(
-  Object.keys(nemeses).filter((name) => nemeses[name]?.requires?.administers !== undefined),
+  Object.keys(nemeses).filter((name) => nemeses[name]?.requires.administers !== undefined),
 );
 
 /** Masking these words would change a command or a verdict. */
@@ -159,9 +159,9 @@ function assertSurvivable({ traits, extensions }: System): void {
   const known = [...Object.values(nemeses), ...(extensions?.nemeses ?? [])]
     .filter(
       ({ effects, requires }) =>
-        effects?.mayCrashNodes === true ||
-        effects?.violatesAssumption !== undefined ||
-        requires?.changes === 'clock',
+        effects.mayCrashNodes ||
+        effects.violatesAssumption !== undefined ||
+        requires.changes === 'clock',
     )
     .map(({ name }) => name);
   // A store in memory gets no kills unless it claims that its replicas keep the data.

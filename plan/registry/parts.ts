@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
@@ -94,6 +94,6 @@ export function getWorkload(name: string, system: System): Workload {
 /** All nemeses by name, including the system's custom ones. */
 export function getNemeses({
   extensions: { nemeses: own = [] } = {},
-}: System): Readonly<Record<string, Nemesis>> {
+}: System): Readonly<Record<string, CompleteNemesis>> {
   return { ...nemeses, ...Object.fromEntries(own.map((each) => [each.name, each])) };
 }

@@ -109,14 +109,15 @@ export function whyFaultUnsupported(
   if (erasure !== null) return erasure;
   const custom = system.extensions?.nemeses?.find(({ name }) => name === fault);
   if (custom !== undefined) {
-    const others = custom.requires?.like?.filter((each) => each !== fault) ?? [];
+    const others = custom.requires.like.filter((each) => each !== fault);
     return others.flatMap((each) => whyFaultUnsupported(system, each, world) ?? [])[0] ?? null;
   }
   if (system.existing !== undefined) return explainUnsupportedFault(fault, system.existing.actions);
-  const needs = nemeses[fault]?.requires ?? {};
-  const needsSockets = needs.impairsLinks === true || needs.cutsClients === true;
-  const needsLinks = needsSockets || needs.setsCuts === true;
-  if (needs.holdsTraffic === true && !worldTraits[world].hasVirtualTime) {
+  const needs = nemeses[fault]?.requires;
+  if (needs === undefined) return null;
+  const needsSockets = needs.impairsLinks || needs.cutsClients;
+  const needsLinks = needsSockets || needs.setsCuts;
+  if (needs.holdsTraffic && !worldTraits[world].hasVirtualTime) {
     return whyFaultUnsupported(system, 'reset', world) ?? whyLeaderUnknown(system);
   }
   const { ports, sharesAddresses } = system.launch;
@@ -131,7 +132,7 @@ export function whyFaultUnsupported(
     }
   }
   const isSilent = isConnected && ports.every(({ reachedBy }) => reachedBy === 'clients');
-  if (needsLinks && needs.cutsClients !== true && isSilent) {
+  if (needsLinks && !needs.cutsClients && isSilent) {
     return 'its nodes do not talk to each other';
   }
   if (
@@ -169,7 +170,7 @@ function listRoutes(system: System): readonly StatementRoute[] {
 
 /** Why a fault cannot be injected into a cluster of this size, as a clause; null if it can. */
 export function whyTooFewNodes(fault: string, nodes: number): string | null {
-  return nodes === 1 && nemeses[fault]?.requires?.needsPeers
+  return nodes === 1 && nemeses[fault]?.requires.needsPeers
     ? 'the cluster has one node only'
     : null;
 }

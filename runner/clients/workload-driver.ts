@@ -104,7 +104,7 @@ export function findMainEndNs(
   const serial = plan.faults.filter(
     ({ isSerial, kind, until }) =>
       isSerial === true &&
-      nemeses.get(kind)?.selection?.isStateTriggered !== true &&
+      nemeses.get(kind)?.selection.isStateTriggered !== true &&
       until === undefined,
   );
   if (serial.length > 0) return endNs + serial.length * maxOvertimePerSerialFaultNs;

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { type CompleteNemesis, completeNemesis } from '../../core/faults/complete-nemesis.ts';
 import { assertFaultsWork } from '../../core/faults/preflight.ts';
 import { listFaultableNodes } from '../../core/system/roles.ts';
 import { isOptionalKind } from './fault-plan.ts';
@@ -46,18 +46,18 @@ export async function runPreflight(
   return nemeses;
 }
 
-function assertSupported(nemesis: Nemesis, cluster: Cluster): void {
+function assertSupported(nemesis: CompleteNemesis, cluster: Cluster): void {
   const reason = nemesis.unsupportedReason(cluster);
   if (reason !== null) throw new Error(`the fault "${nemesis.name}" cannot be injected: ${reason}`);
 }
 
 /** Returns a nemesis whose injections of some variants fail without changing anything. */
 function disable(
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   errors: ReadonlyMap<string, unknown>,
   isWhole: boolean,
-): Nemesis {
-  return {
+): CompleteNemesis {
+  return completeNemesis({
     ...nemesis,
     ...(isWhole && { requires: {} }),
     async inject(fault, ...rest) {
@@ -66,5 +66,5 @@ function disable(
       return nemesis.inject(fault, ...rest);
     },
     heal: async (fault, cluster) => (errors.has(fault.variant) ? {} : nemesis.heal(fault, cluster)),
-  };
+  });
 }

@@ -2,13 +2,16 @@ import { expect, it } from 'vitest';
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
 import { createTraits } from '../../core/system/defaults.ts';
-import { disk } from '../../nemesis/disk.ts';
-import { kill } from '../../nemesis/kill.ts';
+import { completeNemesis } from '../../core/faults/complete-nemesis.ts';
+import { nemeses } from '../../nemesis/index.ts';
 import type { Observer } from '../observer.ts';
 import { chooseFault } from './fault-choice.ts';
 
+const disk = nemeses.disk!;
+const kill = nemeses.kill!;
+
 const fault = { kind: 'crash', variant: 'one', targets: ['n1'], summary: '', data: {} };
-const nemesis = { name: 'crash', choose: () => fault } as unknown as Nemesis;
+const nemesis = completeNemesis({ name: 'crash', choose: () => fault } as unknown as Nemesis);
 const planned = { kind: 'crash', variant: 'one', atMs: 0, durationMs: 1, draw: 1 };
 const cluster = {
   world: 'local',
@@ -78,13 +81,13 @@ it.each([
 ])(
   'a failed sync may be followed by a kill only in a run that has restarts (%#)',
   (kinds, mayKill) => {
-    const nemeses = new Map(kinds.map((each) => [each.name, each]));
+    const used = new Map(kinds.map((each) => [each.name, each]));
     const aim = { ...planned, kind: 'disk', variant: 'sync-error' };
     const context = {
       cluster,
       observer: idleObserver,
       traits: createTraits(),
-      nemeses,
+      nemeses: used,
       nodeKind: 'program' as const,
     };
     expect(chooseFault(aim, disk, [], context)).toMatchObject({ data: { trouble: { mayKill } } });

@@ -1,11 +1,7 @@
 import { hasPowerControl } from '../../core/cluster/cluster.ts';
 import { isAmbushable } from '../../core/faults/ambush.ts';
-import {
-  type Fault,
-  type Nemesis,
-  restartsNodes,
-  targetsLeader,
-} from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
+import { type Fault, restartsNodes, targetsLeader } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { FaultAim, FaultOrigin } from '../../core/faults/planned-fault.ts';
 import { rngOf } from '../../core/math/rng.ts';
@@ -21,7 +17,7 @@ interface ChoiceContext extends StandbyContext {
   readonly preferred?: readonly NodeId[] | undefined;
   readonly nodeKind?: NodeKind | undefined;
   /** The kinds of faults of the run. Default: none. */
-  readonly nemeses?: ReadonlyMap<string, Nemesis>;
+  readonly nemeses?: ReadonlyMap<string, CompleteNemesis>;
 }
 
 interface DrawContext extends ChoiceContext {
@@ -36,7 +32,7 @@ type Choice = Fault | 'must wait' | null;
 /** Chooses the targets of an open fault, within the limits of their roles. */
 export function chooseFault(
   aim: FaultAim & Pick<FaultOrigin, 'isScheduled'>,
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   active: readonly ChosenFault[],
   context: ChoiceContext,
 ): Choice {
@@ -54,7 +50,7 @@ export function chooseFault(
 /** A random fault waits while one of its kind is active, or one that allows no overlap. */
 function chooseRandom(
   aim: FaultAim,
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   active: readonly ChosenFault[],
   context: DrawContext,
 ): Choice {
@@ -74,7 +70,7 @@ function chooseRandom(
 /** A scheduled fault overlaps whatever it can, and takes the leader even if that is cut off. */
 function chooseScheduled(
   aim: FaultAim,
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   active: readonly ChosenFault[],
   context: DrawContext,
 ): Choice {
@@ -94,7 +90,7 @@ function chooseScheduled(
  */
 export function drawFault(
   aim: FaultAim & Pick<FaultOrigin, 'isScheduled'> & { readonly durationMs?: number },
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   { cluster, observer, traits, move, faulted = new Set(), ...run }: DrawContext,
 ): Fault | null {
   const { preferred, nodeKind, nemeses } = run;
@@ -126,7 +122,7 @@ export function drawFault(
       activity: isAmbushable(cluster) ? cluster.describeActivity?.(scope.nodes) : undefined,
     }));
   const withFiles = scopes.filter(({ activity }) => activity?.events.includes('call') === true);
-  const needsFiles = nemesis.requires?.changes === 'disk' && withFiles.length > 0;
+  const needsFiles = nemesis.requires.changes === 'disk' && withFiles.length > 0;
   for (const scope of needsFiles ? withFiles : scopes) {
     const fault = nemesis.choose(aim.variant, { ...context, ...scope });
     if (fault === null) continue;

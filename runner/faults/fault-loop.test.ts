@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { createTraits } from '../../core/system/defaults.ts';
+import { completeNemesis } from '../../core/faults/complete-nemesis.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { createFaultLoop } from './fault-loop.ts';
 import type { FaultLoopOptions } from './loop-options.ts';
@@ -48,7 +49,7 @@ function createLoop(faults: readonly Fault[], options: Partial<FaultLoopOptions>
     faults: faults.map(([{ name: kind }, atMs, durationMs]) => {
       return { kind, variant: 'one', draw: 1, atMs, durationMs };
     }),
-    nemeses: new Map(faults.map(([nemesis]) => [nemesis.name, nemesis])),
+    nemeses: new Map(faults.map(([nemesis]) => [nemesis.name, completeNemesis(nemesis)])),
     cluster,
     observer,
     traits: createTraits(),

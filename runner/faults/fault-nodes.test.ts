@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { nodeIds } from '../../core/cluster/node-id.ts';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import { nemeses } from '../../nemesis/index.ts';
-import { kill } from '../../nemesis/kill.ts';
 import { moveFault } from './fault-nodes.ts';
+
+const kill = nemeses.kill!;
 
 const nodes = nodeIds(5);
 const stay = (node: string): string => node;
@@ -40,8 +41,8 @@ it('the nodes in the parameters of a fault move with its targets', () => {
 
 it('a fault that cannot describe itself keeps its summary only while it stays on its nodes', () => {
   const view = { nodes, leaders: [] };
-  expect(moveFault(killed, {} as Nemesis, stay, view).summary).toBe(killed.summary);
-  expect(moveFault(killed, {} as Nemesis, (node) => `${node}0`, view).summary).toBe(
+  expect(moveFault(killed, {} as CompleteNemesis, stay, view).summary).toBe(killed.summary);
+  expect(moveFault(killed, {} as CompleteNemesis, (node) => `${node}0`, view).summary).toBe(
     'kill:minority of n10, n20',
   );
 });

@@ -1,5 +1,6 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
 import { type NodeId, isNodeId } from '../../core/cluster/node-id.ts';
 
 export type NodeMap = (node: NodeId) => NodeId;
@@ -17,7 +18,7 @@ export function listNamedNodes({ targets, data }: Pick<Fault, 'targets' | 'data'
 /** Returns the same fault on other nodes, with a summary of what it does now. */
 export function moveFault(
   fault: Fault,
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   move: NodeMap,
   { nodes, leaders }: Readonly<Record<'nodes' | 'leaders', readonly NodeId[]>>,
 ): Fault {

@@ -1,14 +1,14 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { type CompleteNemesis, completeNemesis } from '../../core/faults/complete-nemesis.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import { planFaults } from './fault-plan.ts';
 
 const nemesis = (
   name: string,
   variants: readonly string[],
-): { nemesis: Nemesis; variants: readonly string[] } => ({
-  nemesis: {
+): { nemesis: CompleteNemesis; variants: readonly string[] } => ({
+  nemesis: completeNemesis({
     name,
     summary: name,
     variants,
@@ -16,7 +16,7 @@ const nemesis = (
     choose: () => null,
     inject: () => Promise.resolve({}),
     heal: () => Promise.resolve({}),
-  },
+  }),
   variants,
 });
 
@@ -71,10 +71,10 @@ describe('a fault plan', () => {
 
   it('targets the leader first if requested, and chooses the rest at random', async () => {
     const aimed = kinds.map(({ nemesis: { name }, variants }) => ({
-      nemesis: {
+      nemesis: completeNemesis({
         ...nemesis(name, variants).nemesis,
         selection: { leaderVariant: variants[1] ?? 'none of these' },
-      },
+      }),
       variants,
     }));
     await fc.assert(

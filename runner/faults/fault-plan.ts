@@ -1,4 +1,4 @@
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
 import type { Plan, PlannedFault } from '../../core/run/run.ts';
 import type { Rng } from '../../core/math/rng.ts';
 
@@ -7,7 +7,7 @@ export interface NemesisChoice extends Pick<
   PlannedFault,
   'role' | 'peerRole' | 'nodes' | 'isOptional'
 > {
-  readonly nemesis: Nemesis;
+  readonly nemesis: CompleteNemesis;
   readonly variants: readonly string[];
 }
 
@@ -22,7 +22,7 @@ export interface FaultPlanOptions {
   /** Whether nodes are real processes, on which a state-triggered fault overlaps no other. */
   readonly isReal?: boolean;
   /** The kinds that are an operator's actions, and should meet the other faults. Default: none. */
-  readonly actions?: readonly Nemesis[];
+  readonly actions?: readonly CompleteNemesis[];
   readonly rng: Rng;
 }
 
@@ -66,12 +66,12 @@ export function planFaults(options: FaultPlanOptions): PlannedFault[] {
 }
 
 function shouldOverlap(
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   { kinds, actions = [], isReal }: FaultPlanOptions,
 ): boolean {
   if (isReal === true) return false;
   const hasActions = kinds.some((each) => actions.includes(each.nemesis));
-  return nemesis.selection?.isStateTriggered === true || (hasActions && !actions.includes(nemesis));
+  return nemesis.selection.isStateTriggered || (hasActions && !actions.includes(nemesis));
 }
 
 /** A shorter fault may not meet any traffic. */
@@ -109,7 +109,7 @@ function createFaultSource(
   { leaderFirst = false, rng }: FaultPlanOptions,
 ): () => Omit<PlannedFault, 'atMs' | 'durationMs'> {
   const first = leaderFirst
-    ? variants.find((each) => each === nemesis.selection?.leaderVariant)
+    ? variants.find((each) => each === nemesis.selection.leaderVariant)
     : undefined;
   const nextVariant = cycleShuffled(variants, rng.split(nemesis.name), first);
   return () => ({ kind: nemesis.name, variant: nextVariant(), draw: rng.int(0, maxDraw), ...aim });

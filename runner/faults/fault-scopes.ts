@@ -1,4 +1,5 @@
-import { type FaultContext, type Nemesis, targetsLeader } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
+import { type FaultContext, targetsLeader } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import {
@@ -36,7 +37,7 @@ export interface ScopeOptions {
  */
 export function listFaultScopes(
   aim: FaultAim,
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   options: ScopeOptions,
 ): readonly FaultScope[] {
   const { nodes, roles } = options;
@@ -53,9 +54,7 @@ export function listFaultScopes(
   const allowed =
     aim.role === undefined ? listFaultableRoles(topology) : [getRole(aim.role, options)];
   const scopes = rngOf(aim.draw, 'role')
-    .shuffle(
-      allowed.filter(({ hasClients }) => hasClients || nemesis.requires?.cutsClients !== true),
-    )
+    .shuffle(allowed.filter(({ hasClients }) => hasClients || !nemesis.requires.cutsClients))
     .map((role): FaultScope => {
       const scope = createScope(role, aim, options);
       // The other roles are this leader's clients. They must reach it to observe a split brain.

@@ -133,7 +133,7 @@ export class FaultSequence {
     if (held === undefined) return;
     const healing = this.#injector.heal(held.injected, await held.holding);
     // The cluster may be able to agree only after a later step.
-    const needsQuorum = held.injected.nemesis.effects?.needsQuorumToHeal === true;
+    const needsQuorum = held.injected.nemesis.effects.needsQuorumToHeal;
     if (!needsQuorum || isExclusive(held.injected)) await healing;
     else this.#agreements.set(planned.kind, healing);
   }

@@ -93,7 +93,7 @@ export class Injector {
         await healBeside(injected, others, cluster);
         this.#active.delete(id);
       } catch (cause) {
-        if (injected.nemesis.effects?.needsQuorumToHeal !== true) throw cause;
+        if (!injected.nemesis.effects.needsQuorumToHeal) throw cause;
         this.#deferred.push(injected);
       }
       return null;
@@ -118,7 +118,7 @@ export class Injector {
     return (
       nemesis.sustain !== undefined &&
       (hasRealProcesses ||
-        nemesis.requires?.changes === 'wall-clock' ||
+        nemesis.requires.changes === 'wall-clock' ||
         steersElections(nemesis, fault.variant, cluster))
     );
   }
@@ -144,7 +144,7 @@ export class Injector {
    * faults it may never agree, which is allowed until `healDeferred`.
    */
   heal(injected: ActiveFault, meanwhile: JsonObject): Promise<void> {
-    if (injected.nemesis.effects?.needsQuorumToHeal !== true) {
+    if (!injected.nemesis.effects.needsQuorumToHeal) {
       return this.runAlone(() => this.#heal(injected, meanwhile));
     }
     return this.#heal(injected, meanwhile).catch(() => void this.#deferred.push(injected));
@@ -181,7 +181,7 @@ export class Injector {
     this.#record(injected, 'heal', {});
     pace?.recordChange(this.#active.size - 1);
     const healed = await healBeside(injected, listOthers(), cluster);
-    if (nemesis.effects?.mayCrashNodes === true && hasRealProcesses) {
+    if (nemesis.effects.mayCrashNodes && hasRealProcesses) {
       await restartCrashedTargets(fault, this.#options);
     }
     const exited = mayExit ? await listExited?.() : [];
@@ -194,14 +194,14 @@ export class Injector {
     const counts = await this.countAffectedMessages();
     this.#record(injected, 'end', { summary, seen: { ...healed, ...meanwhile }, ...counts });
     // Refresh the list of members: the next change of members heals to the list that was seen last.
-    if (nemesis.effects?.needsQuorumToHeal === true) await observer.look();
+    if (nemesis.effects.needsQuorumToHeal) await observer.look();
     this.#active.delete(id);
     this.lastHealed = { fault, nemesis, timeNs: recorder.nowNs(), ok: recorder.counts.ok };
   }
 
-  #needsLogSamples({ nemesis: { effects = {} } }: ActiveFault): boolean {
+  #needsLogSamples({ nemesis: { effects } }: ActiveFault): boolean {
     if (this.#options.logSampler === undefined) return false;
-    return effects.mayCrashNodes === true || effects.violatesAssumption !== undefined;
+    return effects.mayCrashNodes || effects.violatesAssumption !== undefined;
   }
 
   #record({ id, fault }: ActiveFault, phase: FaultEvent['phase'], details: JsonObject): void {

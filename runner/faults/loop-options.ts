@@ -1,7 +1,7 @@
 import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { AdmitAct } from '../../core/faults/fault-act.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
 import type { PlannedFault } from '../../core/run/run.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
 import type { LogSampler } from '../logs/sampler.ts';
@@ -13,7 +13,7 @@ import type { NodeKind } from '../../core/cluster/world-traits.ts';
 /** What the chooser, the triggers and the injector work with. */
 export interface FaultLoopOptions extends FailoverContext {
   readonly faults: readonly PlannedFault[];
-  readonly nemeses: ReadonlyMap<string, Nemesis>;
+  readonly nemeses: ReadonlyMap<string, CompleteNemesis>;
   readonly cluster: Cluster;
   /** Aborts if the user interrupts the run. `signal` also aborts at its regular end. */
   readonly interruption?: AbortSignal | undefined;
@@ -43,7 +43,7 @@ export interface NumberedFault {
   readonly planned: PlannedFault;
 }
 
-export function getNemesis(kind: string, { nemeses }: FaultLoopOptions): Nemesis {
+export function getNemesis(kind: string, { nemeses }: FaultLoopOptions): CompleteNemesis {
   const nemesis = nemeses.get(kind);
   if (nemesis === undefined) throw new Error(`expected a known fault, got ${kind}`);
   return nemesis;

@@ -119,7 +119,7 @@ export class OpenFaults {
     const options = this.#options;
     const injector = this.#injector;
     const nemesis = getNemesis(planned.kind, options);
-    const updates = nemesis.selection?.interruptsUpdates && options.updates;
+    const updates = nemesis.selection.interruptsUpdates && options.updates;
     const begun = this.#begun.get(planned.kind) ?? 0;
     const isOfReplica = options.traits.roles?.some(
       ({ name, kind }) => name === planned.role && kind === 'replicas',
@@ -144,7 +144,7 @@ export class OpenFaults {
     // An update may last only milliseconds, so nothing slow may come between it and the injection.
     const earlyCounts = updates && (await injector.countAffectedMessages());
     if (updates !== undefined) {
-      const needsRival = nemesis.selection?.interruptsUpdates === 'suspends';
+      const needsRival = nemesis.selection.interruptsUpdates === 'suspends';
       await updates.waitForUpdate(fault.targets, needsRival, options.signal);
       if (isOver(options.signal)) return 'must wait';
     }

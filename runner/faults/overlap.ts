@@ -2,14 +2,15 @@
 
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { listNamedNodes } from './fault-nodes.ts';
 
 /** A fault, and the nemesis that injects it. */
 export interface ChosenFault {
   readonly fault: Fault;
-  readonly nemesis: Nemesis;
+  readonly nemesis: CompleteNemesis;
 }
 
 /**
@@ -25,9 +26,9 @@ const sharedStates = [
 ] as const;
 
 /** Whether both kinds of fault replace the same state of the cluster. */
-export function shareState(one: Nemesis, other: Nemesis): boolean {
+export function shareState(one: CompleteNemesis, other: CompleteNemesis): boolean {
   return sharedStates.some(
-    (state) => Boolean(one.requires?.[state]) && Boolean(other.requires?.[state]),
+    (state) => Boolean(one.requires[state]) && Boolean(other.requires[state]),
   );
 }
 
@@ -38,10 +39,10 @@ export function canOverlap(one: ChosenFault, other: ChosenFault): boolean {
   if (shareState(one.nemesis, other.nemesis)) {
     return areMerged(one, other) && one.nemesis.merge?.([one.fault, other.fault]) !== null;
   }
-  if (nemeses.every(({ effects }) => effects?.holdsProcess !== undefined)) return true;
+  if (nemeses.every(({ effects }) => effects.holdsProcess !== undefined)) return true;
   if (one.fault.kind === other.fault.kind) {
     const own = listNamedNodes(one.fault);
-    const isClusterWide = own.length === 0 || one.nemesis.effects?.needsQuorumToHeal === true;
+    const isClusterWide = own.length === 0 || one.nemesis.effects.needsQuorumToHeal;
     return !isClusterWide && areDisjoint(own, listNamedNodes(other.fault));
   }
   return !nemeses.every(actsOnNodes) || areDisjoint(one.fault.targets, other.fault.targets);
@@ -54,9 +55,9 @@ export function isExclusive({ fault, nemesis }: ChosenFault): boolean {
 }
 
 /** Whether a fault changes the processes or disks of its targets, and not only their traffic. */
-export function actsOnNodes({ requires = {}, effects = {} }: Nemesis): boolean {
-  const actsOnTraffic = requires.cutsLinks === true || requires.intercepts !== undefined;
-  return !actsOnTraffic && effects.needsQuorumToHeal !== true;
+export function actsOnNodes({ requires, effects }: CompleteNemesis): boolean {
+  const actsOnTraffic = requires.cutsLinks || requires.intercepts !== undefined;
+  return !actsOnTraffic && !effects.needsQuorumToHeal;
 }
 
 /** Injects a fault in addition to the active ones, all of which it can overlap. */
@@ -86,9 +87,9 @@ export async function healBeside(
 
   const released = withoutHeldNodes(chosen, others);
   const seen = await nemesis.heal(released, cluster);
-  if (nemesis.effects?.holdsProcess !== 'down') return seen;
+  if (nemesis.effects.holdsProcess !== 'down') return seen;
   // The new process of a node that is to stay paused.
-  for (const other of others.filter((each) => each.nemesis.effects?.holdsProcess === 'paused')) {
+  for (const other of others.filter((each) => each.nemesis.effects.holdsProcess === 'paused')) {
     const targets = other.fault.targets.filter((node) => released.targets.includes(node));
     if (targets.length > 0) await other.nemesis.inject({ ...other.fault, targets }, cluster);
   }
@@ -97,10 +98,10 @@ export async function healBeside(
 
 /** Leaves out the targets that another fault keeps down, or in the same state. */
 function withoutHeldNodes({ fault, nemesis }: ChosenFault, others: readonly ChosenFault[]): Fault {
-  const state = nemesis.effects?.holdsProcess;
+  const state = nemesis.effects.holdsProcess;
   if (state === undefined) return fault;
   const held = others
-    .filter(({ nemesis: { effects } }) => ['down', state].includes(effects?.holdsProcess ?? ''))
+    .filter(({ nemesis: { effects } }) => ['down', state].includes(effects.holdsProcess ?? ''))
     .flatMap((other) => other.fault.targets);
   return { ...fault, targets: fault.targets.filter((node) => !held.includes(node)) };
 }

@@ -41,7 +41,7 @@ export class Placement {
     if (planned.fault === undefined) return drawFault(planned, nemesis, { ...this.#options, move });
     // Which nodes are members does not move with the leader.
     const hasSpares = (observer.members() ?? cluster.nodes).length < cluster.nodes.length;
-    const isLiteral = hasSpares && nemesis.effects?.needsQuorumToHeal === true;
+    const isLiteral = hasSpares && nemesis.effects.needsQuorumToHeal;
     const view = { nodes: cluster.nodes.map(({ id }) => id), leaders: observer.leaders() };
     return moveFault(planned.fault, nemesis, isLiteral ? (node) => node : move, view);
   }

@@ -1,4 +1,4 @@
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { listStartStages } from '../../core/system/roles.ts';
 import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
@@ -11,7 +11,7 @@ const pollMs = 100;
  * Makes a fault start its targets in the order of their roles' dependencies, as an operator would.
  * Many applications exit if their database is down when they start.
  */
-export function withStartOrder(nemesis: Nemesis, context: RunContext): Nemesis {
+export function withStartOrder(nemesis: CompleteNemesis, context: RunContext): CompleteNemesis {
   const { plan, system } = context.test;
   const stages = listStartStages({ nodes: plan.nodes, roles: system.traits.roles });
   return {

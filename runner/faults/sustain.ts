@@ -1,7 +1,8 @@
 import type { Clock } from '../../core/time/clock.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import { isMonitored } from '../../core/cluster/incarnation.ts';
-import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
 import type { Tally } from '../../core/cluster/real-node.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
 import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
@@ -21,7 +22,7 @@ const pollIntervalMs = 100;
  * that action's effect counters. It waits longer if the action does.
  */
 export async function sustainFault(
-  { fault, nemesis }: { readonly fault: Fault; readonly nemesis: Nemesis },
+  { fault, nemesis }: { readonly fault: Fault; readonly nemesis: CompleteNemesis },
   durationMs: number,
   context: SustainContext,
 ): Promise<Tally | undefined> {

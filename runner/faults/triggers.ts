@@ -1,6 +1,6 @@
 // The conditions for which a fault waits before it begins or ends. None of them changes the cluster.
 
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
 import type { FaultTrigger } from '../../core/faults/planned-fault.ts';
 import { listRoles } from '../../core/system/roles.ts';
 import type { PlannedFault } from '../../core/run/run.ts';
@@ -92,7 +92,7 @@ const maxStretch = 4;
  */
 export async function waitForTraffic(
   { durationMs, role }: PlannedFault,
-  { requires, selection }: Nemesis,
+  { requires, selection }: CompleteNemesis,
   { clock, recorder, signal, updates, traits }: FaultLoopOptions,
 ): Promise<void> {
   const countCompleted = (): number =>
@@ -100,9 +100,9 @@ export async function waitForTraffic(
   const wanted = countCompleted() + minImpairedOperations;
   const hasRivals = traits.roles?.some(({ name, nodes }) => name === role && nodes.length > 1);
   const isTooShort = (): boolean =>
-    selection?.interruptsUpdates === 'suspends'
+    selection.interruptsUpdates === 'suspends'
       ? hasRivals === true && updates?.awaitsRival() === true
-      : requires?.impairsLinks === true && countCompleted() < wanted;
+      : requires.impairsLinks && countCompleted() < wanted;
   const endNs = clock.nowNs() + maxStretch * durationMs * 1e6;
   await clock.sleep(durationMs, signal);
   while (!isOver(signal) && isTooShort() && clock.nowNs() < endNs) {
@@ -165,5 +165,5 @@ export function isTooSoonAfterDiskFault(
 }
 
 function listStoppedNodes({ fault, nemesis }: ChosenFault): readonly string[] {
-  return nemesis.effects?.holdsProcess === 'down' ? fault.targets : [];
+  return nemesis.effects.holdsProcess === 'down' ? fault.targets : [];
 }

@@ -9,7 +9,7 @@ export function listViolatedAssumptions({ plan, nemeses, system }: Test): readon
   const clauses = [...kinds].flatMap((kind) => {
     if (system.traits.mustSurvive.includes(kind)) return [];
     const clause =
-      nemeses.get(kind)?.effects?.violatesAssumption ??
+      nemeses.get(kind)?.effects.violatesAssumption ??
       system.constraints?.violatedAssumption?.(kind, plan.settings) ??
       null;
     return clause === null ? [] : [clause];

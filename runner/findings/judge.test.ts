@@ -1,7 +1,8 @@
 // cspell:ignore SEGV
 import { expect, it } from 'vitest';
 import type { SystemTraits } from '../../core/system/system.ts';
-import { type Declared, createTraits } from '../../core/system/defaults.ts';
+import { createTraits } from '../../core/system/defaults.ts';
+import type { Declared } from '../../core/collections/apply-defaults.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { createWindow } from '../testing/circumstances.ts';
 import { observeExit } from '../testing/crashes.ts';

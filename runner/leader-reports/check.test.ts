@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LeaderReports } from '../../core/cluster/node-status.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import { createTraits } from '../../core/system/defaults.ts';
+import { completeNemesis } from '../../core/faults/complete-nemesis.ts';
 import { judge } from '../findings/judge.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { renderExplanationSection } from '../../reports/explanation/section.ts';
@@ -221,7 +222,10 @@ describe('a run', () => {
 
   it('is excused after a fault that destroys data', async () => {
     const erase = { ...kill, name: 'erase', effects: { violatesAssumption: 'disks are erased' } };
-    const script = { ...forgetTerm(), system: { extensions: { nemeses: [erase] } } };
+    const script = {
+      ...forgetTerm(),
+      system: { extensions: { nemeses: [completeNemesis(erase)] } },
+    };
     const { valid, warnings } = await runScript(script, { ...restart, nemesis: 'erase:all' });
     expect(valid).toBe('valid');
     expect(warnings?.[0]?.summary).toContain('the fault "erase"');

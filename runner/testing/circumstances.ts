@@ -1,7 +1,8 @@
 // A short notation for the faults and the declarations under which something is judged.
 import type { NodeKind } from '../../core/cluster/world-traits.ts';
 import type { System, SystemTraits } from '../../core/system/system.ts';
-import { type Declared, createTraits } from '../../core/system/defaults.ts';
+import { createTraits } from '../../core/system/defaults.ts';
+import type { Declared } from '../../core/collections/apply-defaults.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
 import { nemeses } from './finished-run.ts';

@@ -103,9 +103,7 @@ export function listControlSearches(searches: readonly BugSearch[]): readonly Bu
  */
 export function withDefaultArguments(search: BugSearch): BugSearch {
   const { workload, mode, nemesis } = createSearchPlanner(search)(1);
-  const outside = nemesis.filter(
-    (name) => nemeses[name]?.effects?.violatesAssumption !== undefined,
-  );
+  const outside = nemesis.filter((name) => nemeses[name]?.effects.violatesAssumption !== undefined);
   const pace = mode === 'liveness' ? '--mode liveness --rate 17 --time 60s' : '--time 10s';
   const commandLine = `${workload} --swarm wide --nemesis ${['all', ...outside].join()} ${pace}`;
   return { ...search, words: commandLine.split(' ') };

@@ -2,7 +2,7 @@
 import type { WorldName } from '../../core/cluster/cluster.ts';
 import { listWorldsWith, worldTraits } from '../../core/cluster/world-traits.ts';
 import { findMissingMechanism, isAvailableIn } from '../../core/faults/mechanisms.ts';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../core/faults/complete-nemesis.ts';
 import type { System } from '../../core/system/system.ts';
 import { codes } from './markdown.ts';
 import { raft } from '../../systems/bundled/raft.ts';
@@ -11,7 +11,7 @@ import { whySimulatedFaultUnsupported } from '../../worlds/simulator/go/support.
 /** A world, or one kind of node in the simulator. */
 interface Stage {
   readonly title: string;
-  readonly supports: (nemesis: Nemesis, variant: string) => boolean;
+  readonly supports: (nemesis: CompleteNemesis, variant: string) => boolean;
 }
 
 const program: System = {
@@ -29,7 +29,7 @@ export const stages: readonly Stage[] = [
 /** Names a stage, with those of the variants that it lacks. Returns undefined if it has none of them. */
 export function formatSupport(
   { title, supports }: Stage,
-  nemesis: Nemesis,
+  nemesis: CompleteNemesis,
   variants: readonly string[],
 ): string | undefined {
   const missing = variants.filter((variant) => !supports(nemesis, variant));

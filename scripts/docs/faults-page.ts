@@ -1,4 +1,4 @@
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { type CompleteNemesis, completeNemesis } from '../../core/faults/complete-nemesis.ts';
 import { worldNames } from '../../core/cluster/world-traits.ts';
 import { listFaultsInAll } from '../../plan/worlds/faults-in-all.ts';
 import { ambush } from '../../nemesis/ambush.ts';
@@ -14,8 +14,8 @@ const statementFaults = [statement, duplicate];
 export function formatFaultsPage(): string {
   const faults = Object.values(faultGroups)
     .flat()
-    .map((name) => nemeses[name] as Nemesis)
-    .filter((nemesis) => !statementFaults.includes(nemesis));
+    .map((name) => nemeses[name] as CompleteNemesis)
+    .filter(({ name }) => !statementFaults.some((each) => each.name === name));
   return joinPage('Catalog of faults', 'nemesis/', [
     '[Faults](../faults.md) says how to choose among these. The name of a fault, such as `kill`, selects its variants except those marked †. To get such a variant, name it, as in `kill:all`. `dtest list faults NAME` also shows how each world injects the fault.',
     'In the simulator, _protocols_ are the bundled systems and async nodes, and _programs_ are unmodified executables. [Statement faults](statements.md) have their own page.',
@@ -34,22 +34,25 @@ export function formatFaultsPage(): string {
 export function formatStatementsPage(): string {
   return joinPage('Statement faults', 'nemesis/statement.ts', [
     'dtest can put a proxy between the [roles](../topologies.md) of a system, and inject a fault at a single SQL statement, Redis command or HTTP request. `dtest run` takes these faults in `--nemesis`, and [`dtest explore`](../explore.md) uses the same proxies.',
-    ...statementFaults.flatMap((nemesis) => [`## ${nemesis.name}`, ...formatFault(nemesis)]),
+    ...statementFaults.flatMap((nemesis) => [
+      `## ${nemesis.name}`,
+      ...formatFault(completeNemesis(nemesis)),
+    ]),
   ]);
 }
 
-function formatFault(nemesis: Nemesis): string[] {
+function formatFault(nemesis: CompleteNemesis): string[] {
   const { summary, variants, variantSummaries, selection, requires, details = [] } = nemesis;
   const label = (variant: string): string =>
-    selection?.optInVariants?.includes(variant) === true ? `${code(variant)}†` : code(variant);
+    selection.optInVariants.includes(variant) ? `${code(variant)}†` : code(variant);
   const facts = [
     ...(variantSummaries === undefined ? [`Variants: ${variants.map(label).join(', ')}.`] : []),
-    ...(nemesis === ambush ? [] : [`Worlds: ${formatWorlds(nemesis, variants)}.`]),
-    ...(requires?.prerequisites === undefined ? [] : [`Requires: ${requires.prerequisites}.`]),
+    ...(nemesis.name === ambush.name ? [] : [`Worlds: ${formatWorlds(nemesis, variants)}.`]),
+    ...(requires.prerequisites === undefined ? [] : [`Requires: ${requires.prerequisites}.`]),
   ];
   // Each world has other ambushes, so that a list of exceptions would be hard to read.
   const groups = Map.groupBy(Object.entries(variantSummaries ?? {}), ([variant]) =>
-    nemesis === ambush ? `In ${formatWorlds(nemesis, [variant])}:` : 'Variants:',
+    nemesis.name === ambush.name ? `In ${formatWorlds(nemesis, [variant])}:` : 'Variants:',
   );
   return [
     toSentence(summary),
@@ -62,6 +65,6 @@ function formatFault(nemesis: Nemesis): string[] {
   ];
 }
 
-function formatWorlds(nemesis: Nemesis, variants: readonly string[]): string {
+function formatWorlds(nemesis: CompleteNemesis, variants: readonly string[]): string {
   return stages.flatMap((stage) => formatSupport(stage, nemesis, variants) ?? []).join(', ');
 }

@@ -74,6 +74,11 @@ interface Exception {
 
 const exceptions: readonly Exception[] = [
   {
+    files: ['nemesis/index.ts'],
+    imports: ['core/faults/complete-nemesis.ts'],
+    reason: 'It is the registry, and applies the defaults that a system applies to its own faults.',
+  },
+  {
     files: ['nemesis/ambush.ts', 'nemesis/event-ambush.ts', 'nemesis/simulated-machines.ts'],
     imports: ['core/faults/ambush.ts', 'core/cluster/cluster.ts'],
     reason: "They act on the simulator's internals: protocol states, power supplies and disks.",

@@ -43,7 +43,7 @@ export function chooseOptions({
 }: Trial): RunFlags & { readonly system: string } {
   const rng = rngOf(seed, `soak/${world}`);
   // The bundled systems call no database or service.
-  const applicable = Object.values(nemeses).filter(({ requires }) => !requires?.intercepts);
+  const applicable = Object.values(nemeses).filter(({ requires }) => !requires.intercepts);
   const kinds = applicable.map((nemesis) =>
     nemesis.variants
       .filter((variant) => isAvailableIn(world, nemesis, variant))

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { WorldName } from '../../../core/cluster/cluster.ts';
-import type { Nemesis } from '../../../core/faults/nemesis.ts';
+import type { CompleteNemesis } from '../../../core/faults/complete-nemesis.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import type { PlannedFault } from '../../../core/run/run.ts';
 import type { System } from '../../../core/system/system.ts';
@@ -20,7 +20,7 @@ export interface FaultChoice extends NemesisChoice {
 
 /** The fault to inject in a round, and its schedule. */
 export interface RoundFault {
-  readonly nemesis: Nemesis;
+  readonly nemesis: CompleteNemesis;
   readonly planned: PlannedFault;
 }
 
@@ -102,7 +102,7 @@ function assertLeaderVisible(
 }
 
 function whyUnmeasurable(kind: string): string | null {
-  return nemeses[kind]?.requires?.holdsTraffic === true
+  return nemeses[kind]?.requires.holdsTraffic === true
     ? 'it holds clients and traffic back, so a benchmark would measure dtest. For the cost of a failover, use kill:leader'
     : null;
 }

@@ -2,6 +2,7 @@ import type { Node } from '../../../core/cluster/cluster.ts';
 import type { FaultCluster } from '../../../core/faults/fault-cluster.ts';
 import type { Nemesis } from '../../../core/faults/nemesis.ts';
 import type { NodeStatus } from '../../../core/cluster/node-status.ts';
+import { type CompleteNemesis, completeNemesis } from '../../../core/faults/complete-nemesis.ts';
 import type { SetupTarget } from '../peer.ts';
 import type { NemesisContext } from './nemesis-context.ts';
 
@@ -24,10 +25,10 @@ export function bindNemesis(
   nemesis: Nemesis,
   system: NodeKnowledge,
   placeHook?: DescribedCluster['placeHook'],
-): Nemesis {
+): CompleteNemesis {
   const describe = (cluster: FaultCluster): DescribedCluster => ({ ...cluster, system, placeHook });
   return {
-    ...nemesis,
+    ...completeNemesis(nemesis),
     inject: (fault, cluster, signal) => nemesis.inject(fault, describe(cluster), signal),
     heal: (fault, cluster) => nemesis.heal(fault, describe(cluster)),
   };

@@ -40,7 +40,7 @@ export function whySimulatedFaultUnsupported(
   if (kind === 'ambush' && isScripted(variant) && !driver.reportsLeader)
     return 'it needs to know the leader; add `leader` to the system file';
   const custom = extensions?.nemeses?.find(({ name }) => name === fault);
-  return custom === undefined || custom.requires?.hasManagedHooks === true
+  return custom === undefined || custom.requires.hasManagedHooks
     ? null
     : 'its functions run in real time; create it with defineNemesis, or use --world local';
 }
