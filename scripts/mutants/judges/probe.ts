@@ -19,7 +19,11 @@ export function setCurrentTest(file: string, title: string): void {
   logged.clear();
 }
 
-/** Returns the value of a mutant's trigger, and logs it if the mutant might differ for that value. */
+/**
+ * Returns the value of a mutant's trigger, and logs it if the mutant might differ for that value.
+ *
+ * @public The instrumented sources import it.
+ */
 export function probe<Value>(id: string, harmlessValue: boolean | undefined, value: Value): Value {
   const isHarmless = harmlessValue !== undefined && value === harmlessValue;
   if (isHarmless || logged.has(id) || currentTest === undefined) return value;
