@@ -1,3 +1,4 @@
+// @module-tag gate
 // The four properties allow UNKNOWN for every subject. These tests demand a verdict where nothing is in its way.
 import { describe, expect, it } from 'vitest';
 import { findSeed } from '../../core/testing/find-seed.ts';

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { expect, it } from 'vitest';
 import type { Case } from './case.ts';
 import { type KnownMistake, coversMistake, knownMistakes } from './known-mistakes.ts';
