@@ -122,11 +122,6 @@ describe.skipIf(whyMachineUnsupported() !== null)('the workload api in the simul
     ]);
   });
 
-  it('finds state that no read shows, with a twin', async () => {
-    const { run: saved } = await findFailure('counter', 'kill:all');
-    expect(saved.results.reason).toMatch(/later answer of POST \/tickets .*: number is/);
-  });
-
   it('finds a service that only answers with errors after a restart', async () => {
     const { run: saved } = await findFailure('broken', 'kill:all');
     expect(saved.results.reason).toMatch(

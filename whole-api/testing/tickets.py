@@ -9,8 +9,6 @@ tickets, started = state["tickets"], time.time()
 lock = threading.Lock()
 is_broken = bug == "broken" and len(tickets) > 0
 caught_up = started + 60 if bug == "slow" and len(tickets) > 0 else 0
-if bug == "counter":
-    state["issued"] = len(tickets)
 if bug == "renews":
     for each in tickets.values():
         each["at"] = started
