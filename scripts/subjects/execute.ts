@@ -29,7 +29,7 @@ interface Said {
   readonly text: string;
   /** Whether `--time-limit` has left out a seed, or has ended its run. */
   readonly hasReachedTimeLimit: boolean;
-  /** The causes that the summary tells, each with the seed of its run. */
+  /** The causes of the violations that fail the command, each with the seed of its run. */
   readonly causes: readonly { readonly seed: number; readonly cause: Cause }[];
 }
 
@@ -133,8 +133,8 @@ async function performCampaign(given: Case, signal: AbortSignal): Promise<Said> 
     });
     const { exitCode, reason, text } = createCampaignOutcome(summary, { verbose: false });
     const causes = [];
-    for (const { example } of summary.bugs) {
-      if (!example?.path) continue;
+    for (const { status, example } of summary.bugs) {
+      if (status === 'known' || !example?.path) continue;
       const results = await readResults(example.path);
       const cause = results && listBugs(results)[example.bugNumber - 1]?.cause;
       if (cause !== undefined) causes.push({ seed: example.seed, cause });

@@ -36,23 +36,6 @@ const lossesOfNotes: readonly BugName[] = ['lost-field', 'lost-label', 'lost-lis
 
 export const knownMistakes: readonly KnownMistake[] = [
   {
-    summary: 'the name of a signal in the log of a living process is taken for a crash',
-    removedBy: changes.findings,
-    kinds: ['false blame', 'false claim'],
-    traits: [['logs-signal-names']],
-    detail: /memory error.*handlers installed/,
-    example: { kind: 'store', traits: ['logs-signal-names'] },
-  },
-  {
-    summary: 'a warning of AddressSanitizer is taken for a memory error',
-    removedBy: changes.findings,
-    kinds: ['false blame', 'false claim'],
-    traits: [['logs-refused-allocation']],
-    detail: /memory error.*failed to allocate/,
-    example: { kind: 'lock', traits: ['logs-refused-allocation'] },
-  },
-
-  {
     summary: 'without `leader`, any node that acknowledges a write is said to have taken over',
     removedBy: changes.findings,
     kinds: ['false claim'],
@@ -199,7 +182,7 @@ export const knownMistakes: readonly KnownMistake[] = [
     summary: 'a text with the time of the start is a changed answer',
     removedBy: changes.services,
     kinds: ['false blame'],
-    traits: [['yaml', 'html'], ['boot-time']],
+    traits: [textFormats, ['boot-time']],
     detail: /the body (?:was|is)/,
     example: { kind: 'service', traits: ['boot-time', 'html'] },
   },

@@ -25,6 +25,7 @@ export class NoteDatabase {
   notes = new Map<string, Note>();
   settings = defaultSettings;
   readonly #host: Host;
+  readonly #issuedIds = new Set<Note['id']>();
   #sequence = 0;
 
   constructor(host: Host) {
@@ -34,6 +35,9 @@ export class NoteDatabase {
   insert(title: string, label: string): Note {
     const id = this.#createId();
     if (this.notes.has(String(id))) this.#recordDamage('a new note replaced an old one');
+    if (this.#issuedIds.has(id))
+      this.#host.recordDamage({ kind: 'marginal', summary: 'an identifier was given out twice' });
+    this.#issuedIds.add(id);
     const note = { id, title, label, likes: 0, updatedAt: this.#host.formatNow(), isListed: true };
     this.notes.set(String(id), note);
     return note;

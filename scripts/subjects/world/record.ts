@@ -5,7 +5,7 @@ export interface Damage {
   /**
    * - `shown`: a client got a wrong answer, or a log has the failure.
    * - `stored`: the state is wrong, which only a later request can show.
-   * - `marginal`: an answer was wrong, but so soon after the change that its client may be unable to tell.
+   * - `marginal`: an answer was wrong, but its client may be unable to tell, as just after a concurrent write.
    */
   readonly kind: 'shown' | 'stored' | 'marginal';
   readonly summary: string;
