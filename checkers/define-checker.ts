@@ -4,6 +4,7 @@ import type { History } from '../core/history/history.ts';
 import { type Json, isObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { Validity, Verdict } from '../core/verdict/verdict.ts';
+import type { Evidence } from '../core/verdict/evidence.ts';
 import { attachEvidence } from '../core/verdict/attach-evidence.ts';
 
 /** A custom checker: a function from a history to a verdict. */
@@ -65,6 +66,13 @@ export function defineChecker(definition: CheckerDefinition): Checker {
   });
 }
 
+const evidenceKinds: readonly unknown[] = [
+  'counterexamples',
+  'cycles',
+  'examples',
+  'custom',
+  'statement',
+] satisfies Evidence['kind'][];
 const validities: readonly unknown[] = ['valid', 'invalid', 'unknown'] satisfies Validity[];
 
 /** Makes a user's checker return `unknown` if it throws or returns something that is not a verdict. */
@@ -95,7 +103,21 @@ function toVerdict(checker: string, result: unknown): Verdict {
   if (typeof result.summary !== 'string') {
     throw new Error(`expected \`summary\` to be a string, got ${formatGiven(result.summary)}`);
   }
-  // A bundled checker always has details, so a failure without any is in the user's own words.
-  const origin = result.valid === 'invalid' && { details: { isCustom: true } };
-  return JSON.parse(JSON.stringify({ checker, ...origin, ...result })) as Verdict;
+  return addEvidence(JSON.parse(JSON.stringify({ checker, ...result })) as Verdict);
+}
+
+/** A failure without the evidence of a bundled checker, which always has details too, is in the user's own words. */
+function addEvidence({ evidence, ...given }: Verdict): Verdict {
+  const { valid, summary, details, parts } = given;
+  const verdict = { ...given, ...(parts && { parts: parts.map(addEvidence) }) };
+  const isOwn =
+    evidenceKinds.includes(evidence?.kind) &&
+    (details !== undefined || evidence?.kind === 'statement');
+  if (evidence !== undefined && isOwn) return { ...verdict, evidence };
+  if (valid !== 'invalid') return verdict;
+  const rule = typeof details?.rule === 'string' ? details.rule : undefined;
+  if (details !== undefined && rule === undefined)
+    return { ...verdict, evidence: { kind: 'statement', wording: summary } };
+  const data = details?.evidence ?? (evidence as Json | undefined);
+  return attachEvidence(verdict, { kind: 'custom', rule, data });
 }

@@ -2,7 +2,7 @@ import { type History, historyOf } from '../core/history/history.ts';
 import { listKeyGroups } from '../core/history/read-history.ts';
 import type { Json, JsonObject } from '../core/json.ts';
 import type { CheckContext, Checker } from '../core/verdict/checker.ts';
-import { type Verdict, evidenceKey, mergeValidity } from '../core/verdict/verdict.ts';
+import { type Verdict, mergeValidity } from '../core/verdict/verdict.ts';
 import {
   type LinearizabilityEvidence,
   compareFailures,
@@ -66,7 +66,7 @@ async function checkGroups(
 /** Of two violations, the worse has the more severe anomaly, or else is the earlier. */
 function isWorse(one: Verdict, other: Verdict): boolean {
   if (one.valid !== other.valid) return mergeValidity([one.valid, other.valid]) === one.valid;
-  const [first, second] = [one, other].map(({ [evidenceKey]: evidence }) =>
+  const [first, second] = [one, other].map(({ evidence }) =>
     evidence?.kind === 'counterexamples'
       ? evidence.failures.toSorted(compareSeverity)[0]
       : undefined,

@@ -5,7 +5,7 @@ import { type OpEvent, isFaultEvent } from '../core/history/event.ts';
 import { isLargeInteger } from '../core/exact-json.ts';
 import { type History, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import { type Verdict, evidenceKey } from '../core/verdict/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import {
   createEventTimeFormatter,
   createTally,
@@ -190,7 +190,7 @@ async function checkOthers(
   const summary = `${first.message}; without that, ${others.summary}`;
   const added = { malformed: malformed.details() };
   const combined = { ...others, summary, details: { ...details, ...added } };
-  const { [evidenceKey]: evidence } = others;
+  const { evidence } = others;
   if (evidence === undefined) return combined;
   return attachEvidence(combined, { ...evidence, groups: { ...evidence.groups, ...added } });
 }

@@ -10,22 +10,25 @@ import { addExperiment } from './experiment/shortened-runs.ts';
 /** Returns the bug of a finding that follows a crash of another node. */
 async function findBug(fields: object) {
   const records = await readRecords(
-    '1.0 n1 violation - n1 exited | {"kind":"crash","cause":"a node crashed: first"}\n',
+    '1.0 n1 violation - n1 exited | {"kind":"crash","signature":"a node crashed: first"}\n',
   );
   const finding = {
     status: 'violation',
     kind: 'crash',
-    cause: 'it',
+    signature: 'it',
+    checker: 'crashes',
+    evidence: { kind: 'statement' },
     summary: 'n2 failed',
     node: 'n2',
     atNs: 5e9,
     ...fields,
   } as RunFinding;
-  const judged = { ...records.results, findings: [...records.results.findings, finding] };
+  const judged = { ...records.results, findings: [...records.results.findings!, finding] };
   const causes = findCauses({ ...records, results: judged })!;
   return listBugsAndDoubts({ ...judged, valid: 'invalid', causes }).at(-1)!;
 }
 
+const twoReports = { kind: 'reports', reports: [], site: { atNs: 5e9 } };
 const detected = { kind: 'logged-failure', report: { kind: 'data race' } };
 
 it.each<[string, 'exact' | 'approximate', object, violation: object | undefined]>([
@@ -37,10 +40,15 @@ it.each<[string, 'exact' | 'approximate', object, violation: object | undefined]
   [
     "a match of the user's pattern",
     'exact',
-    { kind: 'anomaly' },
-    { checker: 'logs', anomaly: 'it', isRule: true },
+    { kind: 'anomaly', checker: 'log-patterns' },
+    { checker: 'log-patterns', signature: 'it', isRule: true },
   ],
-  ['a second leader', 'approximate', { kind: 'two-leaders' }, { kind: 'two-leaders', atNs: 5e9 }],
+  [
+    'a second leader',
+    'approximate',
+    { kind: 'two-leaders', evidence: twoReports },
+    { kind: 'two-leaders', atNs: 5e9 },
+  ],
   [
     'an outage without a time',
     'approximate',

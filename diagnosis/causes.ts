@@ -8,8 +8,7 @@ import { Recording } from './links/recording.ts';
 import { type LinkedViolation, listLinkedViolations } from './links/violations.ts';
 import { findReproduction } from './reproduction.ts';
 import { type Records, type Scene, createScene } from './scene.ts';
-import { classifyFailure } from './failure-kind.ts';
-import { getVerdictEvidence } from './evidence/derive-evidence.ts';
+import { getEvidence } from '../core/verdict/verdict.ts';
 import { findOrigin } from './links/consequences.ts';
 
 /**
@@ -47,10 +46,9 @@ export function findCauses(records: Records): Cause[] | undefined {
 function describeViolation(violation: LinkedViolation): CauseViolation {
   const { id, kind, finding, scene, summary, node } = violation;
   const atNs = kind === 'outage' ? (finding?.atNs ?? Infinity) : violation.atNs;
-  const failure = finding === undefined ? classifyFailure(scene.part) : null;
   const seen = {
     id,
-    signature: finding?.cause ?? failure?.signature ?? scene.part.checker,
+    signature: scene.finding.signature,
     ...(isRule(violation) && { isRule: true as const }),
     ...(finding?.isUnnamed && { isUnnamed: finding.isUnnamed }),
     ...(finding?.hasLostData && { hasLostData: finding.hasLostData }),
@@ -61,9 +59,6 @@ function describeViolation(violation: LinkedViolation): CauseViolation {
     ...(node !== undefined && { node }),
   };
   if (finding !== undefined && finding.kind !== 'anomaly') return { kind: finding.kind, ...seen };
-  // This is a match of one of the user's patterns in a log.
-  if (finding !== undefined)
-    return { kind: 'anomaly', checker: 'logs', anomaly: finding.cause, ...seen };
   const { checker, key } = scene.witness;
   return {
     kind: 'anomaly',
@@ -75,8 +70,8 @@ function describeViolation(violation: LinkedViolation): CauseViolation {
 }
 
 function isRule({ finding, scene: { part } }: LinkedViolation): boolean {
-  if (finding !== undefined) return finding.kind === 'anomaly' || finding.report !== undefined;
-  const { kind } = getVerdictEvidence(part);
+  if (finding !== undefined) return finding.report !== undefined;
+  const { kind } = getEvidence(part);
   return ['invariants', 'script', 'custom'].includes(kind) || part.checker === 'log-patterns';
 }
 

@@ -1,102 +1,17 @@
-import type { Evidence } from '../core/verdict/evidence.ts';
+// Removes what differs between the occurrences of one message: values, nodes and times.
 import { isObject } from '../core/json.ts';
-import { type Verdict, findDecidingPart } from '../core/verdict/verdict.ts';
 import { dropTimestamp } from '../core/cluster/log-line.ts';
 import { tryParseExactJson } from '../core/exact-json.ts';
-import { getVerdictEvidence, listCounterexamples } from './evidence/derive-evidence.ts';
-
-/** What all failures of one kind have in common, regardless of values, nodes and times. */
-export interface FailureKind {
-  /** The checker that found it, or `invariants`. */
-  readonly checker: string;
-  /**
-   * The same for every failure with one cause, such as `linearizable cas-register`. Campaigns,
-   * replays and shrinking all take it for "the same failure".
-   */
-  readonly signature: string;
-  /** One failure of this kind in a sentence, with values, nodes and times. */
-  readonly summary: string;
-  /**
-   * When the first failure of this kind was complete, on the run's clock; null if that is unknown.
-   */
-  readonly atNs: number | null;
-}
-
-/**
- * Classifies the failure that an invalid verdict reports, or returns null for other verdicts. The
- * `signature`, a key for grouping equal failures, omits the anomaly's name, because the same bug
- * shows as a stale read or as a lost write depending on the operations that happen to follow.
- */
-export function classifyFailure(verdict: Verdict): FailureKind | null {
-  const deciding = findDecidingPart(verdict);
-  if (deciding === null) return null;
-  const { checker } = deciding;
-  const evidence = getVerdictEvidence(deciding);
-  const [quoted] = listCounterexamples(deciding);
-  const endsNs = listEndsNs(evidence);
-  return {
-    checker,
-    signature: evidence.cause ?? formatSignature(deciding, evidence),
-    summary: quoted?.summary ?? deciding.summary,
-    atNs: endsNs.length === 0 ? null : Math.min(...endsNs),
-  };
-}
-
-/** Returns the signature of an invalid verdict, or null for another. */
-export function getFailureSignature(verdict: Verdict): string | null {
-  return classifyFailure(verdict)?.signature ?? null;
-}
-
-function formatSignature({ checker, summary }: Verdict, evidence: Evidence): string {
-  switch (evidence.kind) {
-    case 'counterexamples':
-      return `${checker} ${evidence.model}`;
-    case 'cycles':
-    case 'examples':
-      return `${checker}: ${evidence.worstKind ?? classifyReason(summary)}`;
-    case 'invariants':
-      return `${checker}: ${evidence.violations[0]?.invariant}`;
-    case 'script':
-    case 'custom':
-      return `${checker}: ${evidence.rule ?? nameRule(summary)}`;
-    case 'statement':
-      return `${checker}: ${classifyReason(evidence.wording ?? summary)}`;
-    // Only results that were stored before findings were judged have these without a cause.
-    case 'crashes':
-    case 'exceptions':
-    case 'reports':
-      return `${checker}: ${classifyReason(summary)}`;
-  }
-}
 
 /** Any word of a user's sentence may tell two rules apart, and a bug that is listed twice is safer than a hidden one. */
-function nameRule(summary: string): string {
+export function classifyRule(summary: string): string {
   return maskNumbersAndNodes(summary).replaceAll(/#(?:,? ?#)+/gu, '#');
-}
-
-/** Lists when the failures of the worst kind were complete, as far as the evidence says. */
-function listEndsNs(evidence: Evidence): number[] {
-  if (evidence.kind === 'invariants')
-    return evidence.violations.slice(0, 1).map(({ timeNs }) => timeNs);
-  if (evidence.kind === 'counterexamples')
-    return evidence.failures.map(({ window }) => window.toNs);
-  if (evidence.kind !== 'cycles') return [];
-  return evidence.cycles
-    .filter(({ anomaly }) => anomaly === evidence.worstKind)
-    .map(({ transactions }) =>
-      Math.max(...transactions.map(({ callNs, returnNs }) => returnNs ?? callNs)),
-    );
-}
-
-/** Whether a verdict is in the words of a custom checker. */
-export function isCustom(verdict: Verdict): boolean {
-  return getVerdictEvidence(verdict).kind === 'custom';
 }
 
 const maxLength = 240;
 
-/** Reduces one of dtest's own sentences to its kind. Its parentheses hold only details. */
-export function classifyReason(text: string): string {
+/** Reduces an error of a client or a library to its kind. Its parentheses hold only details. */
+export function classifyMessage(text: string): string {
   let depth = 0;
   const outside = maskQuotes(text)
     .split(/( ?\(|\))/u)
@@ -169,6 +84,6 @@ function maskNumbersAndNodes(text: string): string {
 
 /** Returns the first of the reasons that are alike most often, or undefined if there is none. */
 export function findCommonestReason(reasons: readonly string[]): string | undefined {
-  const groups = [...Map.groupBy(reasons, (reason) => classifyReason(reason)).values()];
+  const groups = [...Map.groupBy(reasons, (reason) => classifyMessage(reason)).values()];
   return groups.sort((one, other) => other.length - one.length)[0]?.[0];
 }

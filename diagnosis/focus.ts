@@ -1,6 +1,7 @@
 import type { History } from '../core/history/history.ts';
 import type { Results } from '../core/run/run.ts';
-import { findCounterexample, visitOperations } from './evidence/witness.ts';
+import { type Counterexample, findCounterexample, visitOperations } from './evidence/witness.ts';
+import type { Checked } from './findings.ts';
 
 /** Whether a run has a timeline: it failed, or something in it looked wrong without an excuse. */
 export function needsTimeline({ valid, findings = [] }: Results): boolean {
@@ -20,11 +21,12 @@ export interface TimelineFocus {
   readonly values: readonly string[];
 }
 
-export function findFocus(run: {
-  readonly history: History;
-  readonly results: Pick<Results, 'verdict'>;
-}): TimelineFocus {
-  const { witness, followed = [] } = findCounterexample(run) ?? {};
+/** Default: the violation that the headline quotes. */
+export function findFocus(
+  run: { readonly history: History; readonly results: Checked },
+  counterexample: Counterexample | null = findCounterexample(run),
+): TimelineFocus {
+  const { witness, followed = [] } = counterexample ?? {};
   const values = followed.map(({ value }) =>
     typeof value === 'string' ? value : JSON.stringify(value),
   );

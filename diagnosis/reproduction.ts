@@ -1,18 +1,18 @@
 // Reads the shrunk requests that a verdict of the workload `api` carries.
 import type { ApiScript } from '../core/api/script.ts';
-import type { Reproduction } from '../core/verdict/cause.ts';
-import type { Verdict } from '../core/verdict/verdict.ts';
-import { getVerdictEvidence } from './evidence/derive-evidence.ts';
+import type { Reproduction } from '../core/verdict/evidence.ts';
+import { type Verdict, getEvidence } from '../core/verdict/verdict.ts';
+import { type Checked, listViolationFindings } from './findings.ts';
 
 export function findReproduction(verdict: Verdict): Reproduction | undefined {
-  const evidence = getVerdictEvidence(verdict);
+  const evidence = getEvidence(verdict);
   return evidence.kind === 'script' ? evidence.reproduction : undefined;
 }
 
-/** Finds the steps of the violation with this summary. Default: the first one. */
-export function findScript(verdict: Verdict, summary?: string): ApiScript | undefined {
-  const evidence = getVerdictEvidence(verdict);
-  if (evidence.kind === 'script' && (summary ?? verdict.summary) === verdict.summary)
-    return evidence.script as unknown as ApiScript;
-  return verdict.parts?.map((part) => findScript(part, summary)).find(Boolean);
+/** Finds the steps of the violation with this signature. Default: the first one that has steps. */
+export function findScript(results: Checked, signature?: string): ApiScript | undefined {
+  const [script] = listViolationFindings(results).flatMap(({ evidence, signature: own }) =>
+    evidence.kind === 'script' && (signature ?? own) === own ? [evidence.script] : [],
+  );
+  return script as unknown as ApiScript | undefined;
 }

@@ -8,6 +8,7 @@ import { listKeys } from './evidence/accesses.ts';
 import { type Member, isEssential } from './evidence/dependencies.ts';
 import { parseName } from './evidence/json.ts';
 import { type Counterexample, findCounterexample } from './evidence/witness.ts';
+import type { Checked } from './findings.ts';
 import { type RoleChange, listRoleChanges } from './roles.ts';
 import type { Focus, RunTrace } from './trace.ts';
 import type { TimelineEvent } from '../core/run/timeline.ts';
@@ -16,8 +17,7 @@ import type { NodePlan } from '../core/cluster/world-traits.ts';
 /** Everything that is known about a failed run. Only the history and the verdict are required. */
 export interface Records {
   readonly history: History;
-  readonly results: Pick<Results, 'verdict'> &
-    Partial<Pick<Results, 'reason' | 'stats' | 'findings' | 'causes' | 'exercised'>>;
+  readonly results: Checked & Partial<Pick<Results, 'reason' | 'stats' | 'causes' | 'exercised'>>;
   readonly plan?:
     | (NodePlan &
         Pick<Plan, 'timeoutMs' | 'conditions' | 'roles' | 'faults'> &

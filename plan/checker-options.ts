@@ -1,7 +1,7 @@
 import { collectFinalEvidence, isConclusive } from '../checkers/final-evidence.ts';
 import type { Checker, DeclaredCheckerOptions } from '../core/verdict/checker.ts';
 import { suggestWeakerGuarantee } from '../core/verdict/guarantee.ts';
-import { type Verdict, findDecidingPart } from '../core/verdict/verdict.ts';
+import { type Verdict, findDecidingPart, listCounterexamples } from '../core/verdict/verdict.ts';
 import type { Plan } from '../core/run/run.ts';
 import type { Settings } from '../core/options/settings.ts';
 import type { System } from '../core/system/system.ts';
@@ -19,7 +19,6 @@ import type { Completed } from '../core/options/option.ts';
 import { defaultDeadlineMs } from '../core/verdict/settle-deadline.ts';
 import { doubtUndeclared } from './undeclared.ts';
 import { runCheckerOptions } from './guarantee-options.ts';
-import { listCounterexamples } from '../diagnosis/evidence/derive-evidence.ts';
 
 type Choices = Completed<typeof runCheckerOptions>;
 

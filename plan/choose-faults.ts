@@ -38,7 +38,7 @@ import { hasFaultsByRole, listRoleFaults, planRoleFaults } from './role-faults.t
 import type { Swarm } from './swarm.ts';
 import { whySimulatedFaultUnsupported } from '../worlds/simulator/go/support.ts';
 import { whyFaultErasesMemory } from './worlds/in-memory.ts';
-import { type Planner, getProcedure } from '../runner/procedure.ts';
+import { type FaultPlanner, getProcedure } from '../runner/procedure.ts';
 
 /** The user's fault options. */
 export interface FaultOptions extends Partial<RunChoices> {
@@ -169,7 +169,7 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
 }
 
 function draftByPlanner(
-  planner: Planner,
+  planner: FaultPlanner,
   { nemesis = 'default', swarm = 'off' }: FaultOptions,
   context: FaultPlanContext,
   scope: NemesisScope,

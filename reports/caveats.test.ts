@@ -8,6 +8,7 @@ import { verdictSection } from './page/sections.ts';
 import { sampleRun } from './testing/sample-run.ts';
 import { formatWhole } from './document/verbose.ts';
 import { createRunDocument } from './run-document.ts';
+import { restoreEvidence } from '../commands/shared/readers/derive-evidence.ts';
 
 const sample = sampleRun({ ops: 200, seconds: 30 });
 const faults = [...sample.history.events()].filter(isFaultEvent);
@@ -25,16 +26,16 @@ const recovery = (restarted: boolean): Verdict => ({
 /** A run of a custom system whose violation becomes visible at `atNs`. */
 function createRun(atNs: number, parts: readonly Verdict[], checker = 'leaders'): Run {
   const summary = 'two leaders in term 3';
-  const violation: Verdict = {
+  const violation = restoreEvidence({
     checker,
     valid: 'invalid',
     summary,
     details: { witness: { atNs } },
-  };
+  });
   const verdict: Verdict = {
-    ...violation,
     checker: 'run',
-    details: {},
+    valid: 'invalid',
+    summary,
     parts: [violation, ...parts],
   };
   return {

@@ -1,4 +1,4 @@
-import { type RunFinding, formatFinding } from '../core/verdict/finding.ts';
+import { type RoundFinding, type RunFinding, formatFinding } from '../core/verdict/finding.ts';
 import type { Results, RunWarning } from '../core/run/run.ts';
 
 /** Lists the findings of a run, except the one that decided its verdict. */
@@ -13,11 +13,12 @@ export function listOwnWarnings({
   findings = [],
   warnings = [],
 }: Pick<Results, 'findings' | 'warnings'>): readonly RunWarning[] {
-  const repeated = new Set(findings.map(formatFinding));
-  return warnings.filter(({ summary }) => !repeated.has(summary));
+  return warnings.filter((warning) =>
+    findings.every(({ signature }) => signature !== warning.signature),
+  );
 }
 
 /** Formats findings for the output of a JUnit suite, one on each line. */
-export function formatFindingLines(findings: readonly RunFinding[] = []): string[] {
+export function formatFindingLines(findings: readonly RoundFinding[] = []): string[] {
   return findings.map((finding) => `${finding.status}: ${formatFinding(finding)}`);
 }

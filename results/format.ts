@@ -1,21 +1,28 @@
 // What the readers of all kinds of results share. Format 1 had other words than the manual.
 import { UsageError, throwUsageError } from '../core/failure.ts';
 import { type JsonObject, isObject } from '../core/json.ts';
+import type { Results } from '../core/run/run.ts';
 import { readJson } from './run-directory.ts';
 
-/** Reads a file of format 1 or 2. Throws `UsageError` if it has another, or if `isValid` rejects it. */
+/** Returns the results of a run as `results.json` has them. */
+export function toStoredResults(results: Results): Results & { readonly schema: 3 } {
+  return { schema: 3, ...results };
+}
+
+/** Reads a file of a format from 1 to `latest`. Throws `UsageError` if it has another, or if `isValid` rejects it. */
 export async function readStored(
   path: string,
   isValid: (content: JsonObject) => boolean = () => true,
+  latest: 2 | 3 = 2,
 ): Promise<JsonObject> {
   const content = await readJson(path).catch(throwUsageError);
   if (isObject(content)) {
     // The first explorations did not state their format.
     const { schema = 1 } = content;
-    if ((schema === 1 || schema === 2) && isValid(content)) return content;
+    if ((schema === 1 || schema === 2 || schema === latest) && isValid(content)) return content;
   }
   throw new UsageError(
-    `expected a result of schema 1 or 2 in ${path}, got something else; was it written by a newer dtest?`,
+    `expected a result of schema 1 ${latest === 2 ? 'or' : 'to'} ${latest} in ${path}, got something else; was it written by a newer dtest?`,
   );
 }
 

@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import { expect, it } from 'vitest';
 import { type Schema, assertSchema, loadSchema } from './schema.ts';
+import { readResults } from '../commands/shared/readers/read-results.ts';
+import { toStoredResults } from './format.ts';
 
 const run = '../cli/testing/released/store/register-raft/2026-12-18T15-14-25.915';
 
@@ -26,9 +27,9 @@ function* listDamaged(value: unknown): Generator {
   }
 }
 
-it('agrees with Ajv on every damaged field of a run', () => {
-  const text = readFileSync(join(import.meta.dirname, run, 'results.json'), 'utf8');
-  const results = { ...(JSON.parse(text) as object), schema: 2, faults: [] };
+it('agrees with Ajv on every damaged field of a run', async () => {
+  const stored = toStoredResults((await readResults(join(import.meta.dirname, run)))!);
+  const results = { ...(JSON.parse(JSON.stringify(stored)) as object), faults: [] };
   const schema = loadSchema('results.json');
   const reference = new Ajv({ allowUnionTypes: true }).compile(schema);
   const damaged = [results, ...listDamaged(results)];

@@ -27,11 +27,11 @@ export interface Procedure {
   /** Sends the requests, injects the faults and heals them. */
   perform(run: Recording): Promise<Execution>;
   /** Decides how an execution is checked, after its cluster has stopped. The execution may be unfinished. */
-  judge(execution: Execution, context: JudgeContext): Promise<Judgment>;
+  judge(execution: Execution, context: JudgeContext): Promise<ProcedureVerdict>;
   /** Returns a plan that fixes as much of a recorded run as can be fixed, for a replay or for shrinking. */
   createExplicitPlan(run: RecordedRun, moving?: MovingFaults): Repetition;
   /** Present if it plans its own faults. Its runs then have no swarm. */
-  readonly planner?: Planner;
+  readonly planner?: FaultPlanner;
   /** Present if `dtest try` tests it by a run without faults. */
   readonly trial?: Trial;
 }
@@ -50,7 +50,7 @@ export interface JudgeContext {
   readonly signal: AbortSignal | undefined;
 }
 
-export interface Judgment {
+export interface ProcedureVerdict {
   /** It gives the verdict on the history. */
   readonly checker: Checker;
   /** What the run owed and has exercised, beyond what every run owes. */
@@ -58,7 +58,7 @@ export interface Judgment {
 }
 
 /** A procedure's part in planning. Its members are listed in the order of their use. */
-export interface Planner {
+export interface FaultPlanner {
   /** Returns the system with the workload's operations and limits, or unchanged if it cannot have them. */
   adaptSystem(system: System): System;
   /** Says what a system lacks that `adaptSystem` has left unchanged, and what to do. */

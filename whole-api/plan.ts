@@ -7,7 +7,7 @@ import type { Plan, PlannedFault } from '../core/run/run.ts';
 import type { System } from '../core/system/system.ts';
 import { defaultEnvironment } from '../worlds/simulator/environment.ts';
 import type { NemesisChoice } from '../runner/faults/fault-plan.ts';
-import type { FaultRequest, Planner } from '../runner/procedure.ts';
+import type { FaultRequest, FaultPlanner } from '../runner/procedure.ts';
 import type { WorldName } from '../core/cluster/cluster.ts';
 import { apiOps } from '../core/api/description.ts';
 
@@ -18,7 +18,7 @@ const crashShare = 1 / 3;
 /** A campaign begins with plain restarts, which find more and are conclusive on more services. */
 const firstCrashSeed = 3;
 
-export const planner: Planner = {
+export const planner: FaultPlanner = {
   adaptSystem,
   explainUnsupported: ({ name }) =>
     `the workload "api" needs a description, which the system "${name}" lacks; add a field such as \`api: './openapi.json'\` to a system file`,

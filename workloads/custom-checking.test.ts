@@ -49,7 +49,7 @@ describe('a custom checker', () => {
     ['has no summary', () => ({ valid: 'valid' })],
   ])('that %s is never valid', async (_, result) => {
     const definition = { name: 'odd', check: result } as CheckerDefinition;
-    for (const checker of [defineChecker(definition), definition as Checker]) {
+    for (const checker of [defineChecker(definition), definition as unknown as Checker]) {
       const { valid, summary } = await check({ checker: [constant(true), checker] });
       expect([valid, summary]).toEqual([
         'unknown',

@@ -1,7 +1,7 @@
 import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
 import type { History } from '../../core/history/history.ts';
 import type { JsonObject } from '../../core/json.ts';
-import { type Verdict, evidenceKey, mergeValidity } from '../../core/verdict/verdict.ts';
+import { type Verdict, mergeValidity } from '../../core/verdict/verdict.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { attempt } from '../attempt.ts';
 import type { Model } from '../models/model.ts';
@@ -113,7 +113,7 @@ async function checkLinearizability(
     get details() {
       return details() as unknown as JsonObject;
     },
-    get [evidenceKey]() {
+    get evidence() {
       return toEvidence(details());
     },
   };

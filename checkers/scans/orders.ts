@@ -8,7 +8,6 @@ import { createBundledModel } from '../models/index.ts';
 import { valueKey } from '../models/value.ts';
 import { successOf } from '../violations.ts';
 import type { Access, SplitOperation } from './accesses.ts';
-import { evidenceKey } from '../../core/verdict/verdict.ts';
 
 /** Accesses of an operation that take effect at one moment. */
 export interface Part {
@@ -107,7 +106,7 @@ async function findOrder(
     .map((event, index) => ({ ...event, index, timeNs: index }));
   const verdict = await linearizable(createBundledModel(model)).check(historyOf(ordered), context);
   if (verdict.valid === 'valid') return { conflicts: [] };
-  const { [evidenceKey]: evidence } = verdict;
+  const { evidence } = verdict;
   const failures = evidence?.kind === 'counterexamples' ? evidence.failures : [];
   const conflicts = failures.flatMap(({ operations, stuck }) => {
     const involved = operations.map(({ process }) => parts[process] as Part);

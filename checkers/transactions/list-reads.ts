@@ -172,7 +172,7 @@ function checkIntermediateRead(context: ReadContext): void {
   });
 }
 
-interface Evidence {
+interface ListObservations {
   /** The elements that the sentence names. */
   readonly named: readonly number[];
   readonly element?: number | undefined;
@@ -184,7 +184,7 @@ function report(
   context: ReadContext,
   anomaly: PlainAnomaly,
   but: string,
-  { named, element, rival }: Evidence,
+  { named, element, rival }: ListObservations,
 ): void {
   const { history, explainer, anomalies, transaction, each } = context;
   const describe = (): Description => {

@@ -1,7 +1,7 @@
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { History } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import { type Verdict, evidenceKey } from '../../core/verdict/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
 import { maxExamples, inconclusive } from '../violations.ts';
 import { formatValue } from '../models/value.ts';
@@ -291,7 +291,7 @@ function withInferred(
   { transactions }: Registers,
   { found, explainer }: { readonly found: FoundCycles; readonly explainer: Explainer },
 ): Verdict {
-  const { [evidenceKey]: evidence } = verdict;
+  const { evidence } = verdict;
   if (evidence?.kind !== 'cycles') return verdict;
   const drawn = evidence.cycles;
   const more = found.inferred.slice(0, maxExamples - drawn.length).flatMap((each) =>

@@ -28,6 +28,7 @@ import { loadParts } from '../../plan/registry/parts.ts';
 import { readExploration } from '../../commands/explore/read-exploration.ts';
 import { formatWhole } from '../../reports/document/verbose.ts';
 import { createRunDocument } from '../../reports/run-document.ts';
+import { toStoredResults } from '../../results/format.ts';
 
 export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
@@ -109,6 +110,6 @@ async function admitIfPossible(
 /** Checks the history of an admitted run that was aborted before its verdict, and saves the results. */
 export async function checkAbortedRun(saved: SavedRun): Promise<Results> {
   const results = await checkUnfinishedRun(saved, await loadParts(saved.test.plan));
-  await writeJson(join(saved.directory.path, resultsFile), { schema: 2, ...results });
+  await writeJson(join(saved.directory.path, resultsFile), toStoredResults(results));
   return results;
 }

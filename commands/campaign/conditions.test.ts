@@ -21,7 +21,7 @@ import {
   createNondeterminismDigest,
   createTimeoutDigest,
 } from './digest.ts';
-import { classifyReason } from '../../diagnosis/failure-kind.ts';
+import { classifyMessage } from '../../diagnosis/failure-kind.ts';
 import { merge } from './merge/merge.ts';
 import { createNamedChecker } from '../../workloads/checked-by.ts';
 import { nemeses } from '../../runner/testing/finished-run.ts';
@@ -203,7 +203,7 @@ describe('a finished campaign of dtest 0.1.0', () => {
 
 it('a doubt that is a sentence keeps its numbers and its line to copy in the headline', async () => {
   const reason = "a race got status 500; add: accept: ['[POST /users, POST /users] status 500']";
-  const kind = classifyReason(reason);
+  const kind = classifyMessage(reason);
   const doubtful = { ...incomplete, reason, kind };
   const summary = await merge({ folders: [await save([passed, passed, doubtful])], store });
   expect(summary.reason).toContain(`of 1 kind: ${reason}`);

@@ -6,7 +6,6 @@ import {
   requireEvidence,
   violated,
 } from '../../core/verdict/decision.ts';
-import { classifyReason } from '../../diagnosis/failure-kind.ts';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import { type BugStatus, type BugSummary, isPassed } from '../../core/run/bug-summary.ts';
 import {
@@ -102,10 +101,7 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
     assess({ gaps: { 'incomplete-run': runs }, done, unknowns, doubtKinds: doubts = [] }) {
       if (runs === 0) return met;
       const [first = 'could not be checked completely'] = doubts;
-      // A kind that is a sentence lacks its numbers and brackets, and so would garble a line to copy.
-      const example = unknowns
-        .flatMap(({ examples }) => examples)
-        .find(({ reason }) => classifyReason(reason) === first);
+      const example = unknowns.find(({ kind }) => kind === first)?.examples[0];
       return notEstablished(
         `${count(runs)} of ${plural(done, 'run')} left a doubt, of ${plural(Math.max(1, doubts.length), 'kind')}: ${example?.reason ?? labelFailureKind(first)}`,
       );
@@ -135,7 +131,7 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
       const why =
         untested.done === 0
           ? 'none was run'
-          : explainInconclusive([untested], unknowns[0]?.kind ?? 'all failed');
+          : explainInconclusive([untested], unknowns[0]?.examples[0]?.reason ?? 'all failed');
       return notEstablished(`no run of ${describeCombination(untested)} was conclusive (${why})`);
     },
   },
@@ -146,7 +142,7 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
         outcomes.unknown - countKnownDoubtRuns(combinations) + countSpoiledRuns(combinations);
       if (2 * inconclusive <= done) return met;
       return notEstablished(
-        `${count(inconclusive)} of ${plural(done, 'run')} were inconclusive (${explainInconclusive(combinations, unknowns[0]?.kind ?? 'no reason saved')})`,
+        `${count(inconclusive)} of ${plural(done, 'run')} were inconclusive (${explainInconclusive(combinations, unknowns[0]?.examples[0]?.reason ?? 'no reason saved')})`,
       );
     },
   },
@@ -167,12 +163,11 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
   }),
 ];
 
-/** `kind` is the most common reason of the unknown runs. */
-function explainInconclusive(combinations: CampaignFacts['combinations'], kind: string): string {
+/** `reason` is that of the largest group of unknown runs. */
+function explainInconclusive(combinations: CampaignFacts['combinations'], reason: string): string {
   const spoiled = countSpoiledRuns(combinations);
   const unknown = combinations.reduce((sum, { outcomes }) => sum + outcomes.unknown, 0);
-  if (spoiled === 0 || spoiled < unknown - countKnownDoubtRuns(combinations))
-    return labelFailureKind(kind);
+  if (spoiled === 0 || spoiled < unknown - countKnownDoubtRuns(combinations)) return reason;
   return `a known bug may have hidden another in ${count(spoiled)}; fix it, or leave out its faults`;
 }
 

@@ -3,18 +3,13 @@ import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { History } from '../../core/history/history.ts';
 import type { Topology } from '../../core/system/roles.ts';
 import type { Results } from '../../core/run/run.ts';
-import { formatFinding } from '../../core/verdict/finding.ts';
+import { type Finding, formatFinding } from '../../core/verdict/finding.ts';
 import { listOtherFindings, listOwnWarnings } from '../../reports/findings.ts';
 import type { FindingGroup, Outcome } from '../../core/run/campaign-summary.ts';
 import { createNodeNamer, nameNodesInData } from '../../reports/node-names.ts';
 import { type RunEvidence, digestRecord } from './run-evidence.ts';
 import { exceptionsChecker } from '../../runner/verdict/exceptions.ts';
-import {
-  classifyException,
-  classifyFailure,
-  classifyLogLine,
-  classifyReason,
-} from '../../diagnosis/failure-kind.ts';
+import { classifyException, classifyMessage } from '../../diagnosis/failure-kind.ts';
 import {
   createUnexplainedBug,
   isCheckedInFull,
@@ -23,6 +18,10 @@ import {
 } from '../../diagnosis/bugs/run-bugs.ts';
 import { type DigestBug, digestBugs } from './bugs/digest-bugs.ts';
 import { messageOf } from '../../core/failure.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { filterItems, isString } from '../../diagnosis/evidence/json.ts';
+import { getLeadingFinding } from '../../diagnosis/findings.ts';
 import { NotReady } from '../../runner/phases/readiness.ts';
 import type { FirstRun } from '../shared/runs/second-run.ts';
 import type { CoveredBlocks } from '../../core/simulation/code-coverage.ts';
@@ -35,7 +34,7 @@ export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error' | 'incomplete-
 /** A finding that did not decide the outcome of its run, or a warning. */
 export interface Remark extends Pick<FindingGroup, 'status' | 'kind'> {
   readonly reason: string;
-  /** Its excuse without values, nodes and times, by which runs are grouped. */
+  /** The signature of its excuse, by which runs are grouped. */
   readonly excuse?: string;
   /** Its excuse as the run has stated it. Absent if that is the same. */
   readonly statedExcuse?: string;
@@ -141,36 +140,55 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
     events,
     ...(reached === undefined ? {} : { reached }),
   };
-  if (results.valid === 'invalid') {
-    const failure = classifyFailure(results.verdict);
+  const failure = getLeadingFinding(results);
+  if (failure !== undefined) {
     const bugs = digestBugs(listBugs(results), history, format);
     const found = { bugs, ...(isCheckedInFull(results) && { isCheckedInFull: true as const }) };
-    if (failure?.checker === exceptionsChecker && threw !== null)
+    if (failure.checker === exceptionsChecker && threw !== null)
       return { ...describeCrash(threw), ...found, ...metrics };
-    const toViolation = countInvocations(history.events(), failure?.atNs ?? Infinity);
-    const kind = failure?.signature ?? classifyReason(results.reason);
-    const reason = truncateReason(nameNodes(failure?.summary ?? results.reason));
-    return { outcome: 'invalid', kind, reason, ...found, ...metrics, toViolation };
-  }
-  if (results.valid === 'valid') return { outcome: 'valid', ...metrics };
-  const mistake = findMistakeInSystemFile(results);
-  if (mistake !== undefined) {
-    const reason = truncateReason(nameNodes(mistake));
-    const kind = classifyReason(mistake);
+    const toViolation = countInvocations(history.events(), failure.atNs ?? Infinity);
+    const reason = format(describeFailure(failure));
     return {
-      outcome: 'unknown',
-      gap: 'incomplete-run',
-      kind,
+      outcome: 'invalid',
+      kind: failure.signature,
       reason,
+      ...found,
       ...metrics,
-      concernsSystemFile: true,
+      toViolation,
     };
   }
-  // A run without a doubt only happened to exercise too little.
+  if (results.valid === 'valid') return { outcome: 'valid', ...metrics };
+  return { outcome: 'unknown', ...describeUnknown(results, format), ...metrics };
+}
+
+/** A line of a campaign is too short for the name of the model before a counterexample. */
+function describeFailure({ kind, summary, headline = summary, evidence }: Finding): string {
+  if (evidence.kind === 'counterexamples') return evidence.failures[0]?.summary ?? summary;
+  return kind === 'anomaly' ? summary : headline;
+}
+
+function describeUnknown(
+  results: Results,
+  format: (text: string) => string,
+): Pick<Digest, 'kind' | 'reason' | 'gap' | 'concernsSystemFile'> {
+  const mistake = findMistakeInSystemFile(results);
+  if (mistake !== undefined) {
+    const { signature: kind, summary } = mistake;
+    return { gap: 'incomplete-run', kind, reason: format(summary), concernsSystemFile: true };
+  }
   const doubt = results.findings?.find(({ status }) => status === 'doubt');
-  const kind = doubt?.cause ?? classifyReason(results.reason);
-  const reason = truncateReason(nameNodes(doubt ? formatFinding(doubt) : results.reason));
-  return { outcome: 'unknown', kind, reason, ...metrics, ...(doubt && { gap: 'incomplete-run' }) };
+  if (doubt !== undefined)
+    return { gap: 'incomplete-run', kind: doubt.signature, reason: format(formatFinding(doubt)) };
+  // A run without a doubt only happened to exercise too little.
+  return { kind: nameMissingEvidence(results.verdict), reason: format(results.reason) };
+}
+
+function nameMissingEvidence({ checker, parts = [] }: Verdict): string {
+  const part = parts.find(({ valid }) => valid === 'unknown');
+  const [condition] = filterItems(part?.details?.unmet, isString);
+  return condition === undefined
+    ? signatures.undecidedCheck(part?.checker ?? checker)
+    : signatures.unmetCondition(condition);
 }
 
 /** Lists the bugs of a run. A failed run has at least one, also if only its kind of failure is known. */
@@ -184,22 +202,28 @@ export function listDigestBugsAndDoubts(digest: Digest): readonly DigestBug[] {
   return [...listDigestBugs(digest), ...(digest.doubts ?? [])];
 }
 
-function findMistakeInSystemFile({ verdict, warnings = [] }: Results): string | undefined {
+function findMistakeInSystemFile({
+  verdict,
+  warnings = [],
+}: Results): Pick<Finding, 'signature' | 'summary'> | undefined {
   const part = verdict.parts?.find(({ details }) => details?.concernsSystemFile === true);
-  return (part ?? warnings.find(({ concernsSystemFile }) => concernsSystemFile))?.summary;
+  if (part !== undefined)
+    return { signature: signatures.undecidedCheck(part.checker), summary: part.summary };
+  const warning = warnings.find(({ concernsSystemFile }) => concernsSystemFile);
+  return warning && { signature: warning.signature ?? warning.summary, summary: warning.summary };
 }
 
 function listRemarks(ended: CompletedRun, nameNodes: (text: string) => string): Remark[] {
   const { results } = ended;
   const findings = listOtherFindings(results).map((finding) => ({
     status: finding.status,
-    kind: finding.cause,
+    kind: finding.signature,
     reason: formatFinding(finding),
-    ...(finding.status === 'excused' && describeExcuse(finding.excuse, nameNodes)),
+    ...(finding.status === 'excused' && describeExcuse(finding, nameNodes)),
   }));
-  const warnings = listOwnWarnings(results).map(({ summary, log }) => ({
+  const warnings = listOwnWarnings(results).map(({ summary, signature = summary, log }) => ({
     status: 'warning' as const,
-    kind: `${classifyReason(summary)}${log[0] === undefined ? '' : `: ${classifyLogLine(log[0])}`}`,
+    kind: signature,
     reason: [summary, ...log.slice(0, 1)].join(': '),
   }));
   const kinds = Map.groupBy([...findings, ...warnings], ({ status, kind, excuse }: Remark) =>
@@ -211,13 +235,12 @@ function listRemarks(ended: CompletedRun, nameNodes: (text: string) => string): 
 }
 
 function describeExcuse(
-  stated: string,
+  { excuse, excuseSignature }: Extract<Finding, { status: 'excused' }>,
   nameNodes: (text: string) => string,
 ): Pick<Remark, 'excuse' | 'statedExcuse'> {
-  const excuse = classifyReason(stated);
-  return excuse === stated
+  return excuseSignature === undefined
     ? { excuse }
-    : { excuse, statedExcuse: truncateReason(nameNodes(stated)) };
+    : { excuse: excuseSignature, statedExcuse: truncateReason(nameNodes(excuse)) };
 }
 
 const emptyMetrics = { ok: 0, fail: 0, info: 0, faults: {}, virtualMs: 0, events: 0 } as const;
@@ -246,7 +269,7 @@ export function createNondeterminismDigest(failure: Digest, divergence: string):
 /** Summarizes an unfinished run in which something looks wrong. */
 export function createSuspicionDigest(summary: string): Digest {
   const reason = truncateReason(summary);
-  return { outcome: 'unknown', kind: classifyReason(summary), reason, ...emptyMetrics };
+  return { outcome: 'unknown', kind: signatures.unconfirmed, reason, ...emptyMetrics };
 }
 
 /** Summarizes a run that exceeded its deadline. */
@@ -265,7 +288,7 @@ export function createHarnessErrorDigest(error: unknown): Digest {
   return {
     outcome: 'unknown',
     gap: 'harness-error',
-    kind: classifyReason(reason),
+    kind: classifyMessage(reason),
     reason: truncateReason(reason),
     ...(stack !== undefined && { stack: stack.slice(0, maxStackLength) }),
     ...emptyMetrics,

@@ -22,7 +22,7 @@ import {
 } from '../shared/executor/executor.ts';
 import { createThreadExecutor } from '../shared/executor/thread-executor.ts';
 import { createClusterExecutor } from '../shared/executor/cluster-executor.ts';
-import { classifyFailure } from '../../diagnosis/failure-kind.ts';
+import { getLeadingFinding } from '../../diagnosis/findings.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { loadWorld } from '../../plan/worlds/worlds.ts';
 import { type ExecutedRun, executeRun } from '../shared/runs/saved-run.ts';
@@ -198,7 +198,7 @@ export function createClusterPool(options: ClusterPoolOptions): RunPool {
       const lacksReports = isInterrupted() && !existsSync(join(run.path, 'report.html'));
       return {
         digest: createDigest({ ...run, virtualNs: 0, events: 0 }, null),
-        failure: classifyFailure(run.results.verdict)?.signature ?? null,
+        failure: getLeadingFinding(run.results)?.signature ?? null,
         problems: lacksReports ? [...problems, describeMissingReports(run.path)] : problems,
         isSuspect: isSuspect(run.results),
       };

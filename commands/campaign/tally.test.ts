@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { classifyReason } from '../../diagnosis/failure-kind.ts';
+import { classifyMessage } from '../../diagnosis/failure-kind.ts';
 import { createFailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import { Tally, listBuckets } from './tally.ts';
@@ -106,7 +106,7 @@ describe('createFailureGroups', () => {
     const groups = createFailureGroups();
     const excused = (seed: number): ResultLine => {
       const statedExcuse = `a write to /data/n${seed}/log failed`;
-      const excuse = classifyReason(statedExcuse);
+      const excuse = classifyMessage(statedExcuse);
       const finding = {
         status: 'excused',
         kind: 'exit',

@@ -1,6 +1,6 @@
 import type { Json } from '../../core/json.ts';
 import type { Plan, Run, RunCut } from '../../core/run/run.ts';
-import { classifyFailure } from '../../diagnosis/failure-kind.ts';
+import { getLeadingFinding } from '../../diagnosis/findings.ts';
 import { loadParts } from '../../plan/registry/parts.ts';
 import { type Digest, createDigest } from './digest.ts';
 import type { FirstRun } from '../shared/runs/second-run.ts';
@@ -115,7 +115,7 @@ async function saveRun(plan: Plan, options: SaveOptions): Promise<SaveResult> {
     const { results } = run;
     return {
       path: directory.path,
-      failure: classifyFailure(results.verdict)?.signature ?? null,
+      failure: getLeadingFinding(results)?.signature ?? null,
       problems,
       secondRun: summarize(run),
       ...(isDraft && execution && { whole: acts.describe(plan, { execution, results }) }),

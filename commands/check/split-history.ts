@@ -6,7 +6,7 @@ import type { CheckedFile } from './check-source.ts';
 import { isInputError } from '../../histories/check/input-errors.ts';
 import { type Ambiguity, ifSo } from '../../histories/mapping/ambiguity.ts';
 import { compareReadings } from '../../histories/review/compare-readings.ts';
-import { listCounterexamples } from '../../diagnosis/evidence/derive-evidence.ts';
+import { listCounterexamples } from '../../core/verdict/verdict.ts';
 
 /** The trial copies all files. */
 const maxJoinedBytes = 64 * 1024 * 1024;

@@ -56,8 +56,8 @@ export class NodeProblems {
   }
 
   #describe(crash: Crash): Problem {
-    const { node, cause, log } = crash;
-    const message = `${this.#nameNodes(node)} ${describeCrashKind(crash)}${cause === '' ? '' : `: ${cause}`}`;
-    return { kind: 'crash', message, log, cause: cause || describeCrashKind(crash) };
+    const { node, lastMessage, log } = crash;
+    const message = `${this.#nameNodes(node)} ${describeCrashKind(crash)}${lastMessage === '' ? '' : `: ${lastMessage}`}`;
+    return { kind: 'crash', message, log, cause: lastMessage || describeCrashKind(crash) };
   }
 }

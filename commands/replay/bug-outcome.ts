@@ -9,7 +9,7 @@ import {
 } from '../../diagnosis/bugs/attempts.ts';
 import type { Bug } from '../../core/verdict/bug.ts';
 import { formatIdentity } from '../../diagnosis/bugs/identity.ts';
-import { findLeadingBugNumber } from '../../diagnosis/bugs/lead-with.ts';
+import { findLeadingBugNumber } from '../../diagnosis/bugs/subject.ts';
 import { explainUndecided, isCertain, isKnown } from '../../diagnosis/bugs/matching.ts';
 import { type RunBug, listBugs, listBugsAndDoubts } from '../../diagnosis/bugs/run-bugs.ts';
 import { formatBugAddress } from '../../reports/replay-command.ts';

@@ -171,8 +171,8 @@ export async function openSaved(
   };
   const recorded = { ...(await readRecordedRun(saved)), plan };
   const script = findScript(
-    saved.results.verdict,
-    selectBug(saved, address.bugNumber)?.cause?.violation.summary,
+    saved.results,
+    selectBug(saved, address.bugNumber)?.cause?.violation.signature,
   );
   const sent = countSentOperations(recorded);
   const isGenerated = sent > maxListedOperations && plan.operations === undefined;

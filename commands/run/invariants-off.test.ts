@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { classifyFailure } from '../../diagnosis/failure-kind.ts';
+import { getLeadingFinding } from '../../diagnosis/findings.ts';
 import { smallPlan } from '../campaign/testing/small-plan.ts';
 import { getBundledSystem } from '../../plan/registry/find-system.ts';
 import { formatRunCommand } from '../../plan/command-line.ts';
@@ -9,7 +9,7 @@ it('with invariants off, only clients and observers detect violations, and the c
   const findFailingChecker = async (invariants: string): Promise<string | undefined> => {
     const args = ['--bug', 'raft-quorum-half', '--nodes', '4', '--invariants', invariants];
     const { results } = await simulate(smallPlan(3, ...args));
-    return classifyFailure(results.verdict)?.checker;
+    return getLeadingFinding(results)?.checker;
   };
   expect(await findFailingChecker('on')).toBe('invariants');
   expect(await findFailingChecker('off')).toBe('liveness');

@@ -96,7 +96,7 @@ describe('node logs', () => {
         wasRestarted: true,
         failedCall: 'a sync failed',
       } as const;
-      const outages = [{ seen, ...where, cause: 'a stall', summary: 'a stall' }];
+      const outages = [{ seen, ...where, signature: 'a stall', summary: 'a stall' }];
       const { valid, reason } = await evaluate(
         { hasOpaqueNodes: true },
         { crashes: [], incarnations, outages },

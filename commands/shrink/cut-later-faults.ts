@@ -1,7 +1,7 @@
 // The first step of shrinking a simulated run. Unlike the passes that follow, it leaves the run as it is up
 // to the last needed fault, so it works where any other change makes the failure disappear.
 import type { FaultExperiment } from '../../core/verdict/cause.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Checked } from '../../diagnosis/findings.ts';
 import { findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { saveExperiments } from '../shared/experiment/save-experiment.ts';
@@ -15,7 +15,7 @@ import type { RunCut } from '../../core/run/run.ts';
 export interface LaterFaultsCut {
   readonly experiment: FaultExperiment;
   /** The run without the later faults. Absent if that has another symptom, which shrinking must keep. */
-  readonly shortest?: RecordedRun & { readonly verdict: Verdict };
+  readonly shortest?: RecordedRun & { readonly results: Checked };
 }
 
 /** The other passes need the rest of the budget. */
@@ -66,12 +66,11 @@ export async function cutLaterFaults(
   // The pool has shown that this run ends, but has not kept its history.
   const { execution, results } = (await simulateShortened(plan, cut, parts)).simulated;
   const { history, statusSamples, mainEndNs } = execution;
-  const { verdict } = results;
-  const original = findSymptom(recorded.history, saved.results.verdict, recorded.statusSamples);
+  const original = findSymptom(recorded.history, saved.results, recorded.statusSamples);
   const isAlike =
     original === null ||
     saved.bugNumber > 1 ||
-    hasSameSymptom(original, findSymptom(history, verdict, statusSamples));
+    hasSameSymptom(original, findSymptom(history, results, statusSamples));
   if (!isAlike) return { experiment };
-  return { experiment, shortest: { plan, history, statusSamples, mainEndNs, verdict } };
+  return { experiment, shortest: { plan, history, statusSamples, mainEndNs, results } };
 }

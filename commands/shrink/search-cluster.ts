@@ -62,7 +62,7 @@ export async function searchCluster(first: Plan, search: RunSearch): Promise<Red
 function judgeRuns(pool: RecordingPool, search: RunSearch): Rerun<Run> {
   const { saved, budget, work, otherFailures } = search;
   const { signal, onNote } = work;
-  const original = findSymptom(saved.history, saved.results.verdict);
+  const original = findSymptom(saved.history, saved.results);
   const expected = original === null ? '' : ` as the saved run (${original.anomaly})`;
   return async (plan) => {
     budget.spend();

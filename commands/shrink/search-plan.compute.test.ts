@@ -24,7 +24,7 @@ it.runIf(isThorough)(
       parts: await loadParts(plan),
       bug: listBugs(results)[0]!,
       isFirstBug: true,
-      verdict: results.verdict,
+      results,
       budget: createBudget('100'),
     };
     const { best } = (await searchPlan({ ...execution, plan }, search))!;

@@ -1,6 +1,6 @@
 import { operationsOf } from '../../core/history/history.ts';
 import type { Plan } from '../../core/run/run.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Checked } from '../../diagnosis/findings.ts';
 import { type BugPattern, isFollowed } from '../../diagnosis/bugs/matching.ts';
 import { createScene, getEndNs } from '../../diagnosis/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
@@ -23,8 +23,8 @@ export interface PlanSearch {
   readonly bug: BugPattern;
   /** Whether it is the one that the verdict describes. Only that one has evidence to compare. */
   readonly isFirstBug: boolean;
-  /** The run's verdict. Its evidence suggests what to remove first. */
-  readonly verdict: Verdict;
+  /** The evidence of the run's first finding suggests what to remove first. */
+  readonly results: Checked;
   readonly budget: Budget;
   readonly parts: Parts;
   readonly pool: AttemptPool;
@@ -42,7 +42,7 @@ export async function searchPlan(
   recorded: RecordedRun,
   search: PlanSearch,
 ): Promise<(Shrunk<Plan> & { readonly necessity: Necessity }) | null> {
-  const { bug, isFirstBug, verdict, budget, parts, pool, onAttempt } = search;
+  const { bug, isFirstBug, results, budget, parts, pool, onAttempt } = search;
   const { system, workload } = parts;
   const procedure = getProcedure(workload);
   const setup = extractSetup(procedure.createExplicitPlan(recorded).plan, workload.setup ?? []);
@@ -61,7 +61,7 @@ export async function searchPlan(
     passes: listPlanPasses({
       settings: system.settings,
       calm: defaultEnvironment,
-      clue: findClue(recorded, verdict),
+      clue: findClue(recorded, results),
     }),
     tests: minSeedsPerRound.map(testWith),
     grains: [8, Infinity],
@@ -95,8 +95,8 @@ const firstNewSeed = 10_000;
 /** The runs that measure how often the result fails. */
 const replays = 20;
 
-function findClue({ history, plan }: RecordedRun, verdict: Verdict): Clue {
-  const scene = createScene({ history, results: { verdict } });
+function findClue({ history, plan }: RecordedRun, results: Checked): Clue {
+  const scene = createScene({ history, results });
   if (scene === null) return { atNs: Infinity, keys: [], named: [] };
   const { violation, members, witness, focus } = scene;
   const atNs = Math.max(0, witness.atNs ?? Infinity);

@@ -1,5 +1,5 @@
 import { join, parse } from 'node:path';
-import { getFailureSignature } from '../../diagnosis/failure-kind.ts';
+import { getFailureSignature } from '../../diagnosis/findings.ts';
 import { openSource } from '../../histories/check/history-source.ts';
 import { ensureOrdered } from '../../histories/check/in-order.ts';
 import { checkHistory } from '../../histories/check/check-history.ts';

@@ -11,7 +11,6 @@ import { findSavedWorkload } from '../shared/saved-data/saved-paths.ts';
 import { createBudget } from '../../plan/options/budget.ts';
 import { findSymptom, hasSameSymptom } from '../../diagnosis/evidence/symptom.ts';
 import type { FailedRun, ShrinkWork } from './failed-run.ts';
-import { isCustom } from '../../diagnosis/failure-kind.ts';
 
 /** The file in a run's directory that holds its shrunk history. */
 export const shrunkFile = 'shrunk.jsonl';
@@ -67,7 +66,7 @@ export async function shrinkFailingHistory(
   work: ShrinkWork,
 ): Promise<ShrunkHistory> {
   const verdict = await checker.check(history, { maxSteps });
-  const original = findSymptom(history, verdict);
+  const original = findSymptom(history, { verdict });
   if (original?.signature !== signature) {
     throw new UsageError(
       `expected the history in ${name} to fail again with "${signature}", but it does not; dtest report shows its present verdict`,
@@ -79,7 +78,7 @@ export async function shrinkFailingHistory(
   const failsAlike = async (candidate: History): Promise<boolean> => {
     const found = await checker.check(candidate, { maxSteps });
     if (findCustomMessage(found) !== findCustomMessage(verdict)) return false;
-    const cause = findSymptom(candidate, found);
+    const cause = findSymptom(candidate, { verdict: found });
     return (
       hasSameSymptom(original, cause) && cause?.key === original.key && cause.node === original.node
     );
@@ -121,7 +120,7 @@ function countOperations(history: History): number {
  */
 function findCustomMessage(verdict: Verdict): string | undefined {
   const part = findDecidingPart(verdict);
-  return part !== null && isCustom(part) ? part.summary : undefined;
+  return part?.evidence?.kind === 'custom' ? part.summary : undefined;
 }
 
 /** What every candidate must satisfy. */

@@ -21,7 +21,7 @@ import { assertValuesTrusted } from '../shared/saved-data/trust.ts';
 import { chooseWorld } from '../../plan/worlds/worlds.ts';
 import { createSimulatingPool } from '../shared/attempts/simulating-pool.ts';
 import { createBudget } from '../../plan/options/budget.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Checked } from '../../diagnosis/findings.ts';
 import { cutLaterFaults } from './cut-later-faults.ts';
 import { createScheduledPlan } from './scheduled-plan.ts';
 import { searchCluster } from './search-cluster.ts';
@@ -55,7 +55,7 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const plan = unmaskPlan(test.plan, parts.system, work.set ?? []);
   const saved = { ...failed, test: { ...test, plan } };
   const recorded = await readRecordedRun(saved);
-  const script = findScript(failed.results.verdict, failed.bug.cause?.violation.summary);
+  const script = findScript(failed.results, failed.bug.cause?.violation.signature);
   const isReal = !worldTraits[plan.world].isDeterministic && script === undefined;
   const first = isReal
     ? createScheduledPlan(recorded, parts)
@@ -128,12 +128,12 @@ async function searchSimulation(
   await using pool = createSimulatingPool({ signal: work.signal });
   const { experiment, shortest } = (await cutLaterFaults(recorded, search, pool)) ?? {};
   const subject = { bug: saved.bug, isFirstBug: saved.bugNumber === 1, parts: request.parts };
-  const searchFrom = (start: RecordedRun, verdict: Verdict) =>
-    searchPlan(start, { ...search, ...subject, pool, signal: work.signal, verdict });
+  const searchFrom = (start: RecordedRun, results: Checked) =>
+    searchPlan(start, { ...search, ...subject, pool, signal: work.signal, results });
   // A list of faults cannot stop an ambush between two hits, so it may not repeat the shortened run.
   const shrunk =
-    (shortest && (await searchFrom(shortest, shortest.verdict))) ??
-    (await searchFrom(recorded, saved.results.verdict));
+    (shortest && (await searchFrom(shortest, shortest.results))) ??
+    (await searchFrom(recorded, saved.results));
   if (shrunk === null) return null;
   // Without the signal, which would cut the best result short after Ctrl-C.
   const { run } = await recordRun(

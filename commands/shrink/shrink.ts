@@ -1,4 +1,4 @@
-import { getFailureSignature } from '../../diagnosis/failure-kind.ts';
+import { getLeadingFinding } from '../../diagnosis/findings.ts';
 import { UsageError } from '../../core/failure.ts';
 import { validateOptions } from '../../plan/options/accept.ts';
 import type { Given } from '../../core/options/option.ts';
@@ -70,7 +70,7 @@ async function openFailed(run: string, store: string): Promise<FailedRun> {
   }
   const leadingNumber = getLeadingBugNumber(saved);
   if ((bugNumber ?? leadingNumber) === leadingNumber) {
-    const signature = getFailureSignature(results.verdict) ?? bug.identity.failure;
+    const signature = getLeadingFinding(results)?.signature ?? bug.identity.failure;
     return { ...saved, results, bug, bugNumber: leadingNumber, signature };
   }
   if (!worldTraits[saved.test.plan.world].isDeterministic) {

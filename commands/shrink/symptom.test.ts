@@ -70,7 +70,8 @@ it('a smaller run has another cause if its anomaly, or the role of its node, dif
   } as const;
   const findCauseOf = async (script: string) => {
     const history = parseHistory(script);
-    return findSymptom(history, await checker.check(history, {}), [{ timeNs: 0, statuses }]);
+    const verdict = await checker.check(history, {});
+    return findSymptom(history, { verdict }, [{ timeNs: 0, statuses }]);
   };
   const original = (await findCauseOf('n1 write 2 fail; n2 read 2'))!;
   const scripts = [
@@ -85,7 +86,7 @@ it('a smaller run has another cause if its anomaly, or the role of its node, dif
 it('on a real cluster, a lost write does not shrink into a stale read', async () => {
   const find = async (script: string) => {
     const history = parseHistory(script);
-    return findSymptom(history, await checker.check(history, {}))!;
+    return findSymptom(history, { verdict: await checker.check(history, {}) })!;
   };
   const lost = await find('n1 write 3; n1 write 4; n2 read 3; n1 read 3');
   const stale = await find('n1 write 3; n1 write 4; n2 read 3; n1 read 4');

@@ -5,7 +5,7 @@ import type { Json } from '../json.ts';
 import type { NodeId } from '../cluster/node-id.ts';
 import type { Settings } from '../options/settings.ts';
 import type { Validity } from '../verdict/verdict.ts';
-import type { RunFinding } from '../verdict/finding.ts';
+import type { RoundFinding } from '../verdict/finding.ts';
 import type { RecordEntry } from '../verdict/obligations.ts';
 import type { Durability } from '../system/durability.ts';
 import type { Outcome } from '../verdict/exit-codes.ts';
@@ -179,7 +179,7 @@ export interface BenchRound {
     readonly valid: Validity;
     readonly reason: string;
     /** What the processes and logs of the nodes showed. Absent if there is nothing. */
-    readonly findings?: readonly RunFinding[];
+    readonly findings?: readonly RoundFinding[];
     /**
      * Set in a valid round of a system with a weaker guarantee whose history was not linearizable.
      */

@@ -1,6 +1,7 @@
 import type { FaultClass } from '../faults/fault-class.ts';
 import type { Settings } from '../options/settings.ts';
-import type { CauseCall, FaultExperiment, Reproduction } from '../verdict/cause.ts';
+import type { CauseCall, FaultExperiment } from '../verdict/cause.ts';
+import type { Reproduction } from '../verdict/evidence.ts';
 import type { Bug } from '../verdict/bug.ts';
 
 /**

@@ -327,6 +327,8 @@ export interface LatencyStats {
 
 /** Something that a node did, which does not affect the verdict but may be a bug. */
 export interface RunWarning {
+  /** @internal @hidden The same for all warnings of one kind. Default: `summary`. */
+  readonly signature?: string;
   readonly summary: string;
   /** The lines of the node's log that show it. */
   readonly log: readonly string[];

@@ -141,10 +141,8 @@ function maskValue(value: unknown): unknown {
 
 /** Every event of a history passes through here, so an object is copied only if it changes. */
 function maskFields(value: Readonly<Record<string, unknown>>): unknown {
-  // What hangs on a symbol is not masked, and a copy leaves it out.
-  const hasHidden = secrets.size > 0 && Object.getOwnPropertySymbols(value).length > 0;
   const copy = (): Record<string, unknown> => Object.fromEntries(Object.entries(value));
-  let masked = hasHidden ? copy() : undefined;
+  let masked: Record<string, unknown> | undefined;
   for (const name of Object.keys(value)) {
     if ((name === 'key' || name === 'value') && 'op' in value) continue;
     const field = value[name];

@@ -1,16 +1,15 @@
-// Gives a verdict its evidence. `details` is the stored form of it, whose fields must keep their names:
-// `diagnosis/evidence/derive-evidence.ts` reads them back from the results of every release.
+// Gives a verdict its evidence. `details` has it too, for the programs that read `--json`.
 import type { JsonObject } from '../json.ts';
 import type { Evidence } from './evidence.ts';
-import { type Verdict, evidenceKey } from './verdict.ts';
+import type { Verdict } from './verdict.ts';
 
 /** Returns the verdict with this evidence, in place of any that it had. Its other details remain. */
 export function attachEvidence(verdict: Verdict, evidence: Evidence): Verdict {
-  const { groups, anomaly, cause: findingCause } = evidence;
-  const stored = omitUndefined({ ...groups, ...formatFields(evidence), anomaly, findingCause });
+  const { groups, anomaly } = evidence;
+  const stored = omitUndefined({ ...groups, ...formatFields(evidence), anomaly });
   const details = { ...verdict.details, ...stored };
   const hasDetails = Object.keys(details).length > 0;
-  return { ...verdict, ...(hasDetails && { details }), [evidenceKey]: evidence };
+  return { ...verdict, ...(hasDetails && { details }), evidence };
 }
 
 function formatFields(evidence: Evidence): object {

@@ -2,6 +2,7 @@ import { type FailedCall, describeFailedCall } from '../simulation/failed-call.t
 import type { DamageForm, FileDamage } from '../simulation/file-damage.ts';
 import type { StackFrame } from '../simulation/stacks.ts';
 import type { FaultClass } from '../faults/fault-class.ts';
+import type { Reproduction } from './evidence.ts';
 import type { FindingKind } from './finding.ts';
 
 /** One violation of a run, and the recorded events that led to it. It is plain JSON. */
@@ -14,18 +15,6 @@ export interface Cause {
   readonly calls?: readonly CauseCall[];
   /** Present if the workload has shrunk the violation itself. */
   readonly reproduction?: Reproduction;
-}
-
-/** The fewest requests that have shown a violation again. */
-export interface Reproduction {
-  /** One line for each request, and one in parentheses for each fault or pause. */
-  readonly requests: readonly string[];
-  /** The same as lines of a shell, with the answers that differ in comments. */
-  readonly commands?: readonly string[];
-  /** The entry of `api` that declares the behavior intended. */
-  readonly declaration: string;
-  /** The kinds of milder faults that did not cause it, such as `stop`. Absent if there is none. */
-  readonly survived?: readonly string[];
 }
 
 /**
@@ -91,7 +80,7 @@ export interface CauseCall {
 export type CauseViolation = {
   /** Tells it from the other violations of its run. Absent if not recorded. */
   readonly id?: string;
-  /** The same for all violations of one kind, such as `linearizable register` or the `cause` of a finding. */
+  /** The same for all violations of one kind, such as `linearizable register` or the signature of a finding. */
   readonly signature: string;
   /** Set if it counts as a bug also after another wrong result, and not as a consequence of that one. */
   readonly isIndependent?: true;

@@ -2,7 +2,6 @@ import type { AnomalyName } from './anomaly.ts';
 import type { Key, OpName, RawExchange } from '../history/event.ts';
 import type { Json, JsonObject } from '../json.ts';
 import type { InvariantViolation } from '../protocol/invariant.ts';
-import type { Reproduction } from './cause.ts';
 
 /** What a verdict rests on. Signatures, causes and reports are derived from this, and not from its summary. */
 export type Evidence = CommonEvidence &
@@ -60,7 +59,7 @@ export type Evidence = CommonEvidence &
     | {
         /** Any other verdict, such as that on an outage. */
         readonly kind: 'statement';
-        /** One of `statements`. Default: the summary. */
+        /** One of `statements`. */
         readonly wording?: string;
         readonly site?: ViolationSite;
         readonly cycles?: readonly TransactionCycle[];
@@ -75,7 +74,7 @@ interface CommonEvidence {
   /** The standard name of the worst of them, if it has one. */
   readonly anomaly?: string;
   /** The signature of the judged finding that the verdict reports. Absent for a checker's own verdict. */
-  readonly cause?: string;
+  readonly signature?: string;
 }
 
 /** By kind of violation, its worst examples. A group may have further fields, such as its count. */
@@ -111,7 +110,7 @@ export interface ViolationSite {
 
 export interface EvidenceCrash {
   /** The line of the log that says why it ended, or an empty string. */
-  readonly cause: string;
+  readonly lastMessage: string;
   readonly summary: string;
   readonly log: readonly string[];
   readonly atNs?: number | null | undefined;
@@ -237,4 +236,16 @@ export interface EvidenceDependency {
   readonly kind: DependencyKind;
   /** An explanation, such as `T1 appended 3 to x, and T2 read it`. */
   readonly why: string;
+}
+
+/** The fewest requests that have shown a violation again. */
+export interface Reproduction {
+  /** One line for each request, and one in parentheses for each fault or pause. */
+  readonly requests: readonly string[];
+  /** The same as lines of a shell, with the answers that differ in comments. */
+  readonly commands?: readonly string[];
+  /** The entry of `api` that declares the behavior intended. */
+  readonly declaration: string;
+  /** The kinds of milder faults that did not cause it, such as `stop`. Absent if there is none. */
+  readonly survived?: readonly string[];
 }

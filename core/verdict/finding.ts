@@ -1,6 +1,7 @@
 import type { NodeId } from '../cluster/node-id.ts';
 import type { StackFrame } from '../simulation/stacks.ts';
-import { type DetectorReport } from './detector-report.ts';
+import type { DetectorReport } from './detector-report.ts';
+import type { Evidence } from './evidence.ts';
 
 /**
  * What a finding means. A violation makes a run invalid, and a doubt makes it unknown. An excused
@@ -17,6 +18,8 @@ export type Judgment =
       readonly status: 'excused';
       /** The event that explains it, as a clause. */
       readonly excuse: string;
+      /** @internal @hidden The same for all excuses of one kind. Default: `excuse`. */
+      readonly excuseSignature?: string;
     };
 
 /** What was seen. An `anomaly` is proven by a checker, an invariant or one of the user's patterns. */
@@ -35,14 +38,16 @@ export type FindingKind =
 /** What a finding says, apart from its meaning. */
 export interface FindingDescription {
   readonly kind: FindingKind;
-  /** The same for all findings with one cause, whatever their nodes, values and times. */
-  readonly cause: string;
-  /** Set for a crash whose `cause` has neither a message nor a function. */
+  /** The same for all findings of one kind, whatever their nodes, values and times. A run has one finding for each. */
+  readonly signature: string;
+  /** Set for a crash whose signature has neither a message nor a function. */
   readonly isUnnamed?: true;
   /** For a crash that only its stack could name, but that has none: its signal, such as `a segmentation fault`. */
   readonly unreadSignal?: string;
   /** One sentence without a full stop, with nodes, values and times. */
   readonly summary: string;
+  /** The sentence of a verdict that is about it, if that says more. */
+  readonly headline?: string;
   readonly node?: NodeId;
   /** The time by which it had happened, in nanoseconds of the run's clock. Absent if that is unknown. */
   readonly atNs?: number;
@@ -104,11 +109,39 @@ export interface LogOnset {
   readonly lines: readonly string[];
 }
 
-/** Something in a run that looks wrong, and what it means for the verdict. */
-export type RunFinding = FindingDescription & Judgment;
+/** A finding as its check reports it. */
+export type JudgedObservation = FindingDescription & Judgment & { readonly evidence?: Evidence };
+
+/** Where a finding comes from. */
+export interface FindingSource {
+  /** The name of the checker or the check that has reported it. */
+  readonly checker: string;
+  /** @internal @hidden What it rests on. */
+  readonly evidence: Evidence;
+}
+
+/** Something in a run that looks wrong, and what it means for the verdict. It is plain JSON. */
+export type Finding = FindingDescription & FindingSource & Judgment;
+
+/** A finding of a run's results. */
+export type RunFinding = Finding & {
+  /** The same as `signature`. */
+  readonly cause: string;
+};
+
+/** A finding of a benchmark's round. `cause` is its signature. */
+export type RoundFinding = Omit<FindingDescription, 'signature' | 'headline'> &
+  Judgment &
+  Pick<RunFinding, 'cause'>;
+
+export function toRunFinding(finding: Finding): RunFinding {
+  return { ...finding, cause: finding.signature };
+}
 
 /** Formats a finding as one sentence, with its excuse or its remedy. */
-export function formatFinding(finding: RunFinding): string {
+export function formatFinding(
+  finding: Pick<FindingDescription, 'summary' | 'count'> & Judgment,
+): string {
   const { summary, count = 1 } = finding;
   const seen = count > 1 ? `${summary} (${count} times)` : summary;
   if (finding.status === 'excused') return `${seen}; excused because ${finding.excuse}`;

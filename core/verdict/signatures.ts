@@ -31,12 +31,33 @@ export const signatures = {
   isolatedLeaderKept: 'the cluster replaces a killed leader, but not one that is cut off',
   endlessShutdown: 'a process did not end after SIGTERM',
   deadlock: 'a node hangs at a lock that is never released',
+  protocolNotHealed: 'liveness: the cluster did not recover after all faults were healed',
+  protocolNotServing: 'recovery: the cluster did not serve after all faults were healed',
   noFinalSuccess: 'liveness: none of # operations succeeded after all faults were healed',
   pause: 'liveness: from # s on, no operation succeeded for # s, although a majority was healthy',
   unansweredOperations:
     'liveness: from # s on, running nodes left # of # operations without an answer, long after other nodes had stopped',
   leaderChurn:
     'liveness: from # s on, the leader changed # times in # s, although a majority was healthy',
+
+  // Missing evidence, which no bug file has.
+  unmetCondition: (id: string): string => `the condition ${id} was not established`,
+  undecidedCheck: (checker: string): string => `the check ${checker} had no result`,
+  wrongClient: 'operations kept failing because of the client',
+  shortWait: 'after a violation, dtest did not wait for a recovery',
+  unreadableAssertion: 'a node logged an assertion that dtest cannot read',
+  hashesNotCompared: 'the state hashes were not compared',
+  leadersNotCompared: 'the leaders were not compared',
+  simulatorRefusal: 'the simulator could not run the program',
+
+  // Warnings, and runs without a verdict.
+  handledError: (message: string): string => `a node logged an error: ${message}`,
+  ignoredLeaderFields: '`leader` returned fields that were ignored',
+  growingShard: 'the shard that `leader` returned grew like an applied index',
+  lateFault: 'a fault began late',
+  outOfMemory: 'the run ended early for lack of memory',
+  logEnd: 'the end of a log may explain the run',
+  unconfirmed: 'an unfinished run had a suspicion',
 
   // Failures of a process.
   crash: (reason: string, place?: string): string =>
@@ -54,10 +75,13 @@ export const signatures = {
 } as const;
 
 /**
- * What follows the checker's name in the signature of a verdict that has no examples. `classifyFailure`
+ * What follows the checker's name in the signature of a verdict that has no examples. `getFailureSignature`
  * masks the values in the arguments.
  */
 export const statements = {
+  violation: 'a violation',
+  noOrder: 'no order of the transactions exists',
+  failedProbe: 'the healed and idle cluster failed a probe',
   dataLoss: (report: string, write: string, error: string): string =>
     `data loss: ${report} reported that data is gone, although a ${write} had been acknowledged: ${error}`,
   lastingSplitBrain: (shard: string): string =>

@@ -1,8 +1,5 @@
 import type { JsonObject } from '../json.ts';
-import type { Evidence } from './evidence.ts';
-
-/** @internal A symbol, so that JSON has the evidence only once, in `details`. */
-export const evidenceKey: unique symbol = Symbol('evidence');
+import type { Evidence, LinearizabilityFailure } from './evidence.ts';
 
 /** `unknown` means that the search gave up, or that the run proved nothing. */
 export type Validity = 'valid' | 'invalid' | 'unknown';
@@ -16,10 +13,20 @@ export interface Verdict {
   readonly summary: string;
   /** Counts and evidence as plain data, for `results.json` and the report. */
   readonly details?: JsonObject;
-  /** @internal @hidden Set by `attachEvidence`, and read with `getVerdictEvidence`. */
-  readonly [evidenceKey]?: Evidence;
+  /** @internal @hidden What it rests on. dtest reads this, and never the evidence in `details`. */
+  readonly evidence?: Evidence;
   /** The verdicts that were merged into this one. */
   readonly parts?: readonly Verdict[];
+}
+
+/** Returns the evidence of a verdict itself, without that of its parts. */
+export function getEvidence({ evidence = { kind: 'statement' } }: Verdict): Evidence {
+  return evidence;
+}
+
+/** Lists the counterexamples of a verdict itself. It has none unless a search for an order has failed. */
+export function listCounterexamples({ evidence }: Verdict): readonly LinearizabilityFailure[] {
+  return evidence?.kind === 'counterexamples' ? evidence.failures : [];
 }
 
 /**

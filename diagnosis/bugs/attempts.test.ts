@@ -130,7 +130,7 @@ it.for<[string, string, BugPattern, Partial<Attempt>, RememberedBug[]]>([
 });
 
 const createFinding = (kind: string, status: string): RunFinding =>
-  ({ kind, status, cause: kind, summary: kind }) as RunFinding;
+  ({ kind, status, signature: kind, summary: kind }) as RunFinding;
 
 it.each<[string, Record<string, Validity>, RunFinding[], Partial<Attempt>]>([
   [

@@ -51,7 +51,7 @@ export type AttemptOutcome =
   | { readonly kind: 'recurred' | 'other-bug' | 'passed' }
   | { readonly kind: 'doubt' | 'inconclusive' | 'undetectable'; readonly reason: string };
 
-export function summarizeAttempt(results: Judged & Pick<Results, 'exercised'>): Attempt {
+export function summarizeAttempt(results: Judged & Pick<Results, 'reason' | 'exercised'>): Attempt {
   const { valid, findings = [], exercised } = results;
   const open = listOpen(exercised?.obligations ?? []);
   return {
@@ -65,7 +65,7 @@ export function summarizeAttempt(results: Judged & Pick<Results, 'exercised'>): 
 }
 
 /** A fix can remove the very event that the faults of a plan wait for. */
-function explainVerdict({ valid, reason, verdict }: Judged): string {
+function explainVerdict({ valid, reason, verdict }: Judged & Pick<Results, 'reason'>): string {
   const unmet = verdict.parts?.find(({ checker }) => checker === 'vacuity')?.details?.unmet;
   return valid === 'unknown' && sameData(unmet, ['faults-had-effect'])
     ? 'no fault had an effect; use dtest remember before the fix to find a plan whose faults still act after it'

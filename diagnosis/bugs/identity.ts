@@ -13,9 +13,9 @@ import {
   describeCause,
 } from '../../core/verdict/cause.ts';
 import type { Bug, BugIdentity } from '../../core/verdict/bug.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { Finding } from '../../core/verdict/finding.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
-import { classifyReason } from '../failure-kind.ts';
+import { classifyMessage } from '../failure-kind.ts';
 
 export const identityFields: readonly (keyof BugIdentity)[] = [
   'failure',
@@ -95,7 +95,7 @@ export function describeSymptom({ violation, link }: Cause): BugSymptom | undefi
   if (violation.kind !== 'anomaly') return { failure: violation.signature, link: nameLink(link) };
   const { checker, signature, summary, anomaly, isRule } = violation;
   const isCustom = isRule === true && !['invariants', 'logs', 'log-patterns'].includes(checker);
-  const failure = isCustom ? `${checker}: ${classifyReason(summary)}` : signature;
+  const failure = isCustom ? `${checker}: ${classifyMessage(summary)}` : signature;
   return { failure, anomaly, link: nameLink(link) };
 }
 
@@ -150,11 +150,11 @@ function identifyLoss({ violation, link }: Cause, shown: string): Bug {
 }
 
 /** Returns the bug that a doubt may be. Its whole signature counts, so that a project accepts no more than it has seen. */
-export function identifyDoubt({ kind, cause, isUnnamed }: RunFinding): Bug {
+export function identifyDoubt({ kind, signature, isUnnamed }: Finding): Bug {
   const isExact = (kind === 'crash' || kind === 'logged-failure') && isUnnamed !== true;
   return {
-    identity: { failure: cause, judgment: 'doubt' },
-    title: `doubt (${labelFailureKind(cause)})`,
+    identity: { failure: signature, judgment: 'doubt' },
+    title: `doubt (${labelFailureKind(signature)})`,
     ...(!isExact && { isApproximate: true }),
   };
 }

@@ -22,9 +22,9 @@ const crash: Cause = {
 };
 
 function judge(causes: readonly Cause[], fields: Partial<Judged>): Judged {
-  const details = { findingCause: 'diverged' };
-  const verdict = { checker: 'any', valid: 'invalid', summary: '', details } as const;
-  return { valid: 'invalid', reason: '', verdict, causes, ...fields };
+  const evidence = { kind: 'statement', signature: 'diverged' } as const;
+  const verdict = { checker: 'any', valid: 'invalid', summary: '', evidence } as const;
+  return { valid: 'invalid', verdict, causes, ...fields };
 }
 
 it('wrong results after the first are its consequences, but a crash is not', () => {
@@ -52,7 +52,9 @@ it('a log line counts for a wrong result only if it came first, or has no time',
 it('a doubt can be remembered, unless it is a check that could not finish', () => {
   const findings = (['outage', 'incomplete-check'] as const).map((kind) => ({
     kind,
-    cause: kind,
+    signature: kind,
+    checker: 'any',
+    evidence: { kind: 'statement' as const },
     summary: '',
     status: 'doubt' as const,
   }));

@@ -5,7 +5,7 @@ import type { History } from '../../core/history/history.ts';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Results } from '../../core/run/run.ts';
 import type { Cause, CauseViolation } from '../../core/verdict/cause.ts';
-import { classifyReason, getFailureSignature } from '../failure-kind.ts';
+import { type Checked, listViolationFindings } from '../findings.ts';
 import { listClassesBefore, listLinesOf } from './exposure.ts';
 import type { Bug } from '../../core/verdict/bug.ts';
 import {
@@ -17,10 +17,7 @@ import {
   isWrongResult,
 } from './identity.ts';
 
-export type Judged = Pick<
-  Results,
-  'valid' | 'reason' | 'verdict' | 'findings' | 'causes' | 'exposure'
->;
+export type Judged = Checked & Pick<Results, 'valid' | 'causes' | 'exposure'>;
 
 /** A bug as one run shows it, with everything that decides which bug files cover it. It is plain JSON. */
 export interface ShownBug extends Bug {
@@ -28,7 +25,7 @@ export interface ShownBug extends Bug {
   readonly faultClasses?: readonly FaultClass[];
   /** The watched lines that count for it. Absent if there are none. */
   readonly logLines?: readonly string[];
-  /** See `RunFinding`. */
+  /** See `Finding`. */
   readonly unreadSignal?: string;
   /** Absent for a failure of a process, and without a cause. */
   readonly symptom?: BugSymptom;
@@ -56,7 +53,8 @@ export function listBugs(results: Judged): readonly RunBug[] {
   if (results.valid !== 'invalid') return [];
   const { causes = [] } = results;
   // A violation without a cause must not pass for one of the others, which may be known.
-  const others = listSignatures(results).filter((signature) =>
+  const signatures = listViolationFindings(results).map(({ signature }) => signature);
+  const others = signatures.filter((signature) =>
     causes.every(({ violation }) => violation.signature !== signature),
   );
   return [...listExplainedBugs(causes, results), ...others.map(createUnexplainedBug)];
@@ -174,9 +172,4 @@ export function listEarlierFaults(history: History, { atNs = Infinity }: RunBug)
   return listFaultSpans(history)
     .filter(({ begin, isCheck }) => begin.timeNs <= atNs && !isCheck)
     .map(({ name, variant }) => (variant === undefined ? name : `${name}:${variant}`));
-}
-
-function listSignatures({ verdict, reason, findings = [] }: Judged): string[] {
-  const others = findings.flatMap(({ status, cause }) => (status === 'violation' ? cause : []));
-  return [...new Set([getFailureSignature(verdict) ?? classifyReason(reason), ...others])];
 }

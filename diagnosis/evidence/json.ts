@@ -1,3 +1,4 @@
+import type { RawExchange } from '../../core/history/event.ts';
 import { type Json, isObject } from '../../core/json.ts';
 
 /** Checks the shape of a value from an untrusted file. */
@@ -43,4 +44,15 @@ export function filterItems<T>(value: unknown, guard: Guard<T>): T[] {
 /** Returns a string or number as a string, and null for any other value. */
 export function parseName(value: Json | undefined): string | null {
   return isString(value) || typeof value === 'number' ? String(value) : null;
+}
+
+/** Reads the request and response of an event. An imported history may have anything in that field. */
+export function readRaw(value: unknown): RawExchange | undefined {
+  const { request, response, answeredBy } = isObject(value) ? value : {};
+  if (!isString(request)) return undefined;
+  return {
+    request,
+    ...(isString(response) && { response }),
+    ...(isString(answeredBy) && { answeredBy }),
+  };
 }

@@ -1,8 +1,7 @@
 import { type History, type Operation, findRespondingNode } from '../../core/history/history.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
 import { findCounterexample } from './witness.ts';
-import { getFailureSignature } from '../failure-kind.ts';
+import type { Checked } from '../findings.ts';
 
 /** What a shrunk failure must have in common with the original, so that it has the same explanation. */
 export interface Symptom {
@@ -20,13 +19,13 @@ export interface Symptom {
   readonly faultIds: readonly number[];
 }
 
-/** Finds the symptom of an invalid verdict; null for other verdicts. */
+/** Finds the symptom of an invalid result; null for other results. */
 export function findSymptom(
   history: History,
-  verdict: Verdict,
+  results: Checked,
   statusSamples: readonly StatusSample[] = [],
 ): Symptom | null {
-  const counterexample = findCounterexample({ history, results: { verdict } });
+  const counterexample = findCounterexample({ history, results });
   if (counterexample === null) return null;
   const { witness, members, violation } = counterexample;
   const culprit = members.findLast(({ relevance }) => relevance === 'culprit')?.record;
@@ -44,7 +43,7 @@ export function findSymptom(
       )
       .map(({ record }) => record);
   return {
-    signature: getFailureSignature(verdict),
+    signature: counterexample.finding.signature,
     anomaly: witness.anomaly,
     key: witness.key,
     node,

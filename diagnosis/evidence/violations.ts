@@ -9,10 +9,9 @@ import type {
 import type { Operation } from '../../core/history/history.ts';
 import type { InvariantViolation } from '../../core/protocol/invariant.ts';
 import type { Json } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import { type Verdict, getEvidence, listCounterexamples } from '../../core/verdict/verdict.ts';
 import { isString, parseName } from './json.ts';
 import type { Access } from './accesses.ts';
-import { getVerdictEvidence, listCounterexamples } from './derive-evidence.ts';
 
 /** One violation in the evidence of a verdict, in the same terms for every checker. */
 export type Violation = UnnumberedViolation & {
@@ -61,7 +60,7 @@ export function listViolations(verdict: Verdict): Violation[] {
 
 function collectViolations(verdict: Verdict): UnnumberedViolation[] {
   const { checker, valid, parts = [] } = verdict;
-  const evidence = getVerdictEvidence(verdict);
+  const evidence = getEvidence(verdict);
   return [
     ...(evidence.kind === 'invariants' ? evidence.violations.map(fromInvariant) : []),
     ...listCounterexamples(verdict).map((each) => fromFailure(each, checker)),
@@ -76,7 +75,7 @@ export function findWorstViolation(
   part: Verdict,
   all: readonly Violation[],
 ): Violation | undefined {
-  const evidence = getVerdictEvidence(part);
+  const evidence = getEvidence(part);
   switch (evidence.kind) {
     case 'counterexamples':
     case 'invariants':
@@ -219,7 +218,7 @@ function listExampleReferences({ events, premises = [], transactions = [] }: Exa
 function fromSummary(verdict: Verdict): UnnumberedViolation {
   const { checker, summary } = verdict;
   const unnamed = checker === 'linearizable' ? 'not linearizable' : `${checker} violation`;
-  const { anomaly = unnamed, node = null, atNs = null } = getSite(getVerdictEvidence(verdict));
+  const { anomaly = unnamed, node = null, atNs = null } = getSite(getEvidence(verdict));
   return { kind: 'other', field: 'witness', anomaly, summary, node, atNs, references: [] };
 }
 

@@ -4,9 +4,11 @@ import { type FaultSpan, listFaultSpans } from '../../core/faults/fault-spans.ts
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { type Cause, listLinkedFaults } from '../../core/verdict/cause.ts';
+import type { Finding } from '../../core/verdict/finding.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Witness, WitnessOperation } from '../../core/verdict/witness.ts';
 import { shorten } from '../../core/visible-text.ts';
+import { type Checked, getLeadingFinding, toVerdict } from '../findings.ts';
 import { isRead, isSameValue, listKeys } from './accesses.ts';
 import {
   type FollowedValue,
@@ -15,13 +17,11 @@ import {
   isEssential,
   listRecords,
 } from './dependencies.ts';
-import { readRaw } from './guards.ts';
-import { isList, parseName } from './json.ts';
+import { isList, parseName, readRaw } from './json.ts';
 import {
   type Reference,
   type Violation,
   findModelLabel,
-  findWorstViolation,
   listViolations,
   selectViolation,
 } from './violations.ts';
@@ -29,7 +29,8 @@ import { selectFaults } from './witness-faults.ts';
 
 /** A witness, with the violation that it was resolved from. */
 export interface Counterexample {
-  /** The part of the verdict that has the violation. */
+  readonly finding: Finding;
+  /** That finding as the verdict of its checker. */
   readonly part: Verdict;
   readonly violation: Violation;
   /** The part's violations of the same kind, including this one. */
@@ -46,49 +47,39 @@ export interface Counterexample {
 
 interface CheckedHistory {
   readonly history: History;
-  readonly results: { readonly verdict: Verdict; readonly causes?: readonly Cause[] | undefined };
+  readonly results: Checked & { readonly causes?: readonly Cause[] | undefined };
 }
 
 /** Several reporters need the same counterexample, and the history may be on disk. */
-const cache = new WeakMap<Verdict, { history: History; causes: unknown; found: Counterexample }>();
+const cache = new WeakMap<Verdict, { readonly key: readonly unknown[]; found: Counterexample }>();
 
 /**
- * Looks up the operations and faults of the violation that the verdict's summary quotes. Returns
+ * Looks up the operations and faults of the violation that the headline quotes. Returns
  * null unless the verdict is invalid.
  */
 export function findCounterexample({ history, results }: CheckedHistory): Counterexample | null {
-  const cached = cache.get(results.verdict);
-  if (cached?.history === history && cached.causes === results.causes) return cached.found;
-  if (results.verdict.valid !== 'invalid') return null;
-  const { verdict, causes } = results;
-  const [part = verdict] = listInvalidParts(verdict);
-  const found = resolveViolation(
-    part,
-    selectViolation(part, listViolations(part)),
-    history,
-    causes,
-  );
-  cache.set(verdict, { history, causes, found });
+  const { verdict, findings, causes } = results;
+  const key = [history, findings, causes];
+  const cached = cache.get(verdict);
+  if (cached?.key.every((each, at) => each === key[at]) === true) return cached.found;
+  const finding = getLeadingFinding(results);
+  if (finding === undefined) return null;
+  const part = toVerdict(finding, verdict);
+  const violation = selectViolation(part, listViolations(part));
+  const quoted = causes?.filter((cause) => cause.violation.id === finding.signature);
+  const found = resolveViolation({ finding, part, violation }, history, quoted);
+  cache.set(verdict, { key, found });
   return found;
 }
 
-/** Descends to the invalid parts, but not below a verdict that has the evidence itself. The headline quotes the first. */
-export function listInvalidParts(verdict: Verdict): Verdict[] {
-  const invalid = verdict.parts?.filter(({ valid }) => valid === 'invalid') ?? [];
-  const own = listViolations({ ...verdict, parts: [] });
-  const hasEvidence = findWorstViolation(verdict, own) !== undefined;
-  return invalid.length === 0 || hasEvidence ? [verdict] : invalid.flatMap(listInvalidParts);
+/** Returns the ID of a violation within its run. The one that its finding quotes has the finding's signature. */
+export function formatViolationId(signature: string, { id }: Violation, quoted: Violation): string {
+  return id === quoted.id ? signature : `${signature}, example ${id}`;
 }
 
-/** Returns the ID of a violation within its run. `partAt` is the position of its part in `listInvalidParts`. */
-export function formatViolationId(partAt: number, { id }: Violation): string {
-  return `${partAt}.${id}`;
-}
-
-/** Looks up the operations and faults of one violation of a part. Only the quoted one takes `causes`. */
+/** Looks up the operations and faults of one violation of a finding. The witness also has the faults of its `causes`. */
 export function resolveViolation(
-  part: Verdict,
-  violation: Violation,
+  { finding, part, violation }: Pick<Counterexample, 'finding' | 'part' | 'violation'>,
   history: History,
   causes: readonly Cause[] = [],
 ): Counterexample {
@@ -107,14 +98,9 @@ export function resolveViolation(
   );
   const [key = null, otherKey] = new Set(operations.map((each) => parseName(each.key)));
   const faults = listFaultSpans(history).filter(({ status }) => status !== 'skipped');
-  // A cause without an ID is recognized by its summary.
-  const linkedIds = causes
-    .filter(({ violation: { id, summary: saved } }) =>
-      id === undefined
-        ? [summary, part.summary].some((text) => text.includes(saved))
-        : id === formatViolationId(0, violation),
-    )
-    .flatMap(({ link }) => listLinkedFaults(link).map(({ faultId }) => faultId));
+  const linkedIds = causes.flatMap(({ link }) =>
+    listLinkedFaults(link).map(({ faultId }) => faultId),
+  );
   const witness: Witness = {
     checker: part.checker,
     anomaly,
@@ -126,7 +112,7 @@ export function resolveViolation(
     faults: selectFaults(faults, { operations, essential, atNs, linkedIds }),
   };
   const examples = listViolations(part).filter(({ field }) => field === violation.field);
-  return { part, violation, examples, witness, members, followed, neighbors, faults };
+  return { finding, part, violation, examples, witness, members, followed, neighbors, faults };
 }
 
 /** Visits each operation when it is complete, without retaining it, because a history may not fit in memory. */
@@ -147,6 +133,7 @@ function lookUpOperations(
   history: History,
   { summary, references }: Violation,
 ): { readonly referenced: readonly Member[]; readonly neighbors: readonly Operation[] } {
+  if (references.length === 0) return { referenced: [], neighbors: [] };
   const known = lookups.getOrInsertComputed(history, () => new Map());
   const key = JSON.stringify([summary, references.map(({ relevance }) => relevance)]);
   const cached = known.get(key);

@@ -315,7 +315,7 @@ describe('a later violation', () => {
     [
       'a loss on another node than the one that crashed',
       false,
-      report(2, 'n3', { kind: 'crash', cause: 'a node crashed: bad' }),
+      report(2, 'n3', { kind: 'crash', signature: 'a node crashed: bad' }),
       lost,
     ],
     ['a loss of a value that was read after the crash', false, crash(2), read(3, 'n1', 55), lost],

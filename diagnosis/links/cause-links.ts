@@ -13,8 +13,8 @@ import { isRead } from '../evidence/accesses.ts';
 import { visitOperations } from '../evidence/witness.ts';
 import { type Scene, findSymptom, getEndNs } from '../scene.ts';
 import { type Disruption, listDisruptions } from './disruptions.ts';
-import type { Evidence } from './evidence.ts';
 import { hasFailedOver } from './failovers.ts';
+import type { LocatedViolation } from './located-violations.ts';
 import type { Recording } from './recording.ts';
 import { continuesCrashLoop, findFirstFailedStart } from './starts.ts';
 import {
@@ -29,7 +29,7 @@ import {
 import type { Loss } from './value-trail.ts';
 
 export function findCauseLink(
-  evidence: Evidence,
+  evidence: LocatedViolation,
   loss: Loss | undefined,
   recording: Recording,
 ): CauseLink {
@@ -38,7 +38,7 @@ export function findCauseLink(
   const begun = scene.faults.filter(({ begin }) => begin.timeNs <= untilNs);
   const faults = begun.length + Number(hasCrashedFirstStart(scene, recording));
   if (faults === 0) return { kind: 'no-fault' };
-  const linkers: Record<Evidence['kind'], () => CauseLink | undefined> = {
+  const linkers: Record<LocatedViolation['kind'], () => CauseLink | undefined> = {
     crash: () => linkCrash(evidence, recording),
     outage: () => linkStalledQuorum(evidence) ?? linkOutage(evidence, recording),
     result: () => linkResult(scene, loss, recording),
@@ -96,7 +96,7 @@ function findHook(
   });
 }
 
-function linkCrash(evidence: Evidence, recording: Recording): CauseLink | undefined {
+function linkCrash(evidence: LocatedViolation, recording: Recording): CauseLink | undefined {
   const { nodes, atNs, scene } = evidence;
   const [node] = nodes;
   if (node === undefined || !Number.isFinite(atNs)) return undefined;
@@ -122,7 +122,7 @@ function linkCrash(evidence: Evidence, recording: Recording): CauseLink | undefi
 function linkFailedStart(
   node: string,
   atNs: number,
-  { scene, summary }: Evidence,
+  { scene, summary }: LocatedViolation,
   recording: Recording,
 ): CauseLink | undefined {
   const findRestart = (beforeNs: number): Disruption | undefined =>
@@ -145,8 +145,8 @@ function linkFailedStart(
 }
 
 /** The cut of the last handover has lasted for the whole outage. */
-function linkStalledQuorum({ finding, scene }: Evidence): FaultLink | undefined {
-  if (finding?.cause !== signatures.stalledQuorum) return undefined;
+function linkStalledQuorum({ finding, scene }: LocatedViolation): FaultLink | undefined {
+  if (finding?.signature !== signatures.stalledQuorum) return undefined;
   const span = scene.faults.findLast(({ name, variant = '' }) =>
     isHandover({ kind: name, variant }),
   );
@@ -157,7 +157,7 @@ function linkStalledQuorum({ finding, scene }: Evidence): FaultLink | undefined 
 }
 
 /** Any fault may be active when a system stops serving, so only what its last processes have met counts. */
-function linkOutage(evidence: Evidence, recording: Recording): CauseLink | undefined {
+function linkOutage(evidence: LocatedViolation, recording: Recording): CauseLink | undefined {
   const { nodes, scene } = evidence;
   const latest = new Map(recording.processes.map((process) => [process.node, process]));
   for (const process of latest.values()) {

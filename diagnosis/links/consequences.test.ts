@@ -3,9 +3,10 @@ import { createBundledModel } from '../../checkers/models/index.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import type { OpEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { Finding } from '../../core/verdict/finding.ts';
 import { listBugs } from '../bugs/run-bugs.ts';
 import { findCauses } from '../causes.ts';
+import { listAnomalies } from '../findings.ts';
 
 /** Node n1 stores a value, shows it until the 3rd second, and has lost it in the 9th. */
 const calls = [
@@ -14,12 +15,14 @@ const calls = [
   { op: 'read', value: null, atS: 9 },
 ] as const;
 
-function createFinding(kind: RunFinding['kind'], node: string, atS: number): RunFinding {
-  const cause = `${kind} of ${node}`;
-  return { kind, cause, summary: cause, node, atNs: atS * 1e9, status: 'violation' };
+function createFinding(kind: Finding['kind'], node: string, atS: number): Finding {
+  const signature = `${kind} of ${node}`;
+  const checker = { crash: 'crashes', outage: 'liveness' }[kind as string] ?? 'log-patterns';
+  const seen = { kind, signature, summary: signature, node, atNs: atS * 1e9 };
+  return { ...seen, checker, evidence: { kind: 'statement' }, status: 'violation' };
 }
 
-async function listFailures(findings: readonly RunFinding[]): Promise<string[]> {
+async function listFailures(others: readonly Finding[]): Promise<string[]> {
   const events = calls.flatMap(({ op, value, atS }, at): OpEvent[] => {
     const call = { process: 0, op, value, node: 'n1' };
     return [
@@ -29,14 +32,15 @@ async function listFailures(findings: readonly RunFinding[]): Promise<string[]> 
   });
   const history = historyOf(events);
   const verdict = await linearizable(createBundledModel('register')).check(history);
+  const findings = [...listAnomalies(verdict), ...others];
   const causes = findCauses({ history, results: { verdict, findings } })!;
-  const bugs = listBugs({ valid: 'invalid', reason: '', verdict, findings, causes });
+  const bugs = listBugs({ valid: 'invalid', verdict, findings, causes });
   return bugs.map(({ cause }) => cause!.violation.signature.replace(/^linearizable.*/u, 'loss'));
 }
 
 const crash = createFinding('crash', 'n1', 3.5);
 
-it.each<[string, RunFinding[], string[]]>([
+it.each<[string, Finding[], string[]]>([
   ['a loss follows from the crash of its node', [crash], ['crash of n1']],
   ['but not from that of another', [createFinding('crash', 'n2', 3.5)], ['crash of n2', 'loss']],
   [

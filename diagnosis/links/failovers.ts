@@ -7,7 +7,7 @@ import type { Disruption } from './disruptions.ts';
  * Whether the run has counted a failover, or has no such count, like the history of another tool.
  * Without one, `not tried` lists the failover, and a write through another node does not show any.
  */
-export function mayHaveFailedOver({ results }: Records): boolean {
+function mayHaveFailedOver({ results }: Records): boolean {
   return results.exercised?.failovers !== 0;
 }
 

@@ -138,10 +138,10 @@ export function report(second: number, node: string, finding: object): Lines {
 
 /** The crash of a real n1. That of a simulated one has an `exit` too. */
 export const crash = (second: number): Lines =>
-  report(second, 'n1', { kind: 'crash', cause: 'a node crashed: bad', crash: { code: 1 } });
+  report(second, 'n1', { kind: 'crash', signature: 'a node crashed: bad', crash: { code: 1 } });
 export const exitAndCrash = (second: number): Lines => [...exit(second), ...crash(second)];
 export const outage = (node = 'n1'): Lines =>
-  report(30, node, { kind: 'outage', cause: 'no write succeeded' });
+  report(30, node, { kind: 'outage', signature: 'no write succeeded' });
 
 export function readTimeline(parts: readonly Lines[]): Promise<Records> {
   const getSecond = (text: string): number => (text.startsWith('#') ? -1 : parseFloat(text));

@@ -2,12 +2,11 @@ import type { CheckContext } from '../../core/verdict/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import { type Verdict, evidenceKey } from '../../core/verdict/verdict.ts';
+import { type Verdict, listCounterexamples } from '../../core/verdict/verdict.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { visitEvents } from './event-visit.ts';
 import type { OpenedHistory } from './opened-history.ts';
 import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
-import { listCounterexamples } from '../../diagnosis/evidence/derive-evidence.ts';
 
 /** Limits the events kept for evidence, so that memory does not grow with the file. */
 const maxEvents = 200_000;
@@ -53,7 +52,7 @@ export async function explainViolation(
   const { problems: _, ...metrics } = verdict.details ?? {};
   const details = { ...metrics, failures: [], ...(problems === undefined ? {} : { problems }) };
   const explained = { ...verdict, summary: rechecked.summary, details };
-  return attachEvidence(explained, rechecked[evidenceKey] ?? { kind: 'statement' });
+  return attachEvidence(explained, rechecked.evidence ?? { kind: 'statement' });
 }
 
 /**

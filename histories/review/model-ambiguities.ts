@@ -12,8 +12,7 @@ import {
   isGuessed,
   singleValueModels,
 } from './checked-history.ts';
-import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import { type Verdict, getEvidence } from '../../core/verdict/verdict.ts';
 
 /** Lists the other models that have a history's operations. A weaker guarantee is only a hint. */
 export function* listModelAmbiguities(history: CheckedHistory): Generator<Ambiguity> {
@@ -126,6 +125,6 @@ function hasLateNilRead(events: Iterable<HistoryEvent>, init: Json = null): bool
 }
 
 function isAbout(verdict: Verdict, kind: string): boolean {
-  const evidence = getVerdictEvidence(verdict);
+  const evidence = getEvidence(verdict);
   return evidence.kind === 'examples' && evidence.worstKind === kind;
 }

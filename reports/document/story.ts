@@ -1,5 +1,5 @@
 // The story of a violation, cut to the steps and the notes that matter most.
-import type { Reproduction } from '../../core/verdict/cause.ts';
+import type { Reproduction } from '../../core/verdict/evidence.ts';
 import { adviseDeclaration } from '../explanation/reproduction.ts';
 import { shorten } from '../../core/visible-text.ts';
 import type { ExplainedStep, Explanation } from '../explanation/explanation.ts';

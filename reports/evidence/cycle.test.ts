@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { explain } from '../explanation/explain.ts';
 import { cycleRun, longCycle, writeSkew } from '../testing/cycle-run.ts';
-import { isCycle } from '../../diagnosis/evidence/guards.ts';
+import { isCycle } from '../../commands/shared/readers/evidence-guards.ts';
 import { drawCycle } from './ring.ts';
 
 const written = JSON.parse(JSON.stringify(writeSkew)) as JsonObject;

@@ -4,9 +4,10 @@ import type { Json, JsonObject } from '../../core/json.ts';
 import { invalidRun, staleRead } from '../testing/invalid-run.ts';
 import { type Bar, type LaneItem, barHeight, layOut } from './layout.ts';
 import { type Violation, listViolations } from '../../diagnosis/evidence/violations.ts';
+import { restoreEvidence } from '../../commands/shared/readers/derive-evidence.ts';
 
 function listIn(details: JsonObject): Violation[] {
-  return listViolations({ checker: 'c', valid: 'invalid', summary: 's', details });
+  return listViolations(restoreEvidence({ checker: 'c', valid: 'invalid', summary: 's', details }));
 }
 
 describe('evidence', () => {

@@ -16,6 +16,9 @@ import { sampleRun } from '../testing/sample-run.ts';
 import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 import { formatWhole } from '../document/verbose.ts';
 import { createRunDocument } from '../run-document.ts';
+import { restoreEvidence } from '../../commands/shared/readers/derive-evidence.ts';
+import { listAnomalies } from '../../diagnosis/findings.ts';
+import { toRunFinding } from '../../core/verdict/finding.ts';
 
 const declarations = new Map(Object.entries(nemeses));
 const formatWitness = (run: Run): string =>
@@ -54,7 +57,7 @@ function createRun(...parts: Verdict[]): Run {
 }
 
 function createPart(checker: string, summary: string, details: JsonObject): Verdict {
-  return { checker, valid: 'invalid', summary, details };
+  return restoreEvidence({ checker, valid: 'invalid', summary, details });
 }
 
 const examples = [
@@ -127,10 +130,12 @@ it.each([
 ])(
   'the debugger stops at $moment for a $anomaly after damage on $damaged',
   ({ anomaly, damaged, moment }) => {
-    const run = createRun({
-      ...lost,
-      details: { anomaly, lost: { count: 1, examples: examples.slice(1) } },
-    });
+    const run = createRun(
+      createPart(lost.checker, lost.summary, {
+        anomaly,
+        lost: { count: 1, examples: examples.slice(1) },
+      }),
+    );
     const timeline = parseTimeline(`
       3.5 n1 write - /data/log, 6 bytes at 0 | jobs 5
       6.0 ${damaged} damage - /data/log is gone\n`).events;
@@ -160,7 +165,7 @@ it('the debugger stops before the kill that lost a write, if that had survived a
     { timeNs, node: 'n1', kind: 'kill', text: 'was killed' },
   ]);
   const missing = { count: 1, examples: [{ words: 'element 5 is missing', events: [1, 5] }] };
-  const run = createRun({ ...lost, details: { ...lost.details, lost: missing } });
+  const run = createRun(createPart(lost.checker, lost.summary, { ...lost.details, lost: missing }));
   const plan = { ...run.plan, hasOpaqueNodes: true as const };
   const recorded = { ...run, plan, history, timeline };
   expect(findDebugMoment(recorded)).toBe('n1@3.499s');
@@ -180,9 +185,7 @@ it('a crash before the workload is one step, and the debugger stops before it', 
 it('a verdict that is not among the findings, such as the log line of a crash, is not told', () => {
   const repeated = createPart('log-patterns', 'n1 logged a panic', {});
   const run = createRun(lost, repeated);
-  const findings = [
-    { kind: 'anomaly', status: 'violation', cause: '', summary: lost.summary },
-  ] as const;
+  const findings = listAnomalies(lost).map(toRunFinding);
   expect(formatWitness(run)).toContain('logged a panic');
   expect(formatWitness({ ...run, results: { ...run.results, findings } })).not.toContain('panic');
 });
@@ -190,9 +193,7 @@ it('a verdict that is not among the findings, such as the log line of a crash, i
 it('the terminal names a further violation once', () => {
   const summary = 'element 7 was issued twice';
   const run = createRun(lost, createPart('unique-ids', summary, {}));
-  const findings = [lost.summary, summary].map(
-    (text) => ({ kind: 'anomaly', status: 'violation', cause: text, summary: text }) as const,
-  );
+  const findings = listAnomalies(run.results.verdict).map(toRunFinding);
   const text = formatWhole(createRunDocument({ ...run, results: { ...run.results, findings } }));
   expect(text.split(summary)).toHaveLength(2);
 });

@@ -5,14 +5,13 @@ import { visitOperations } from '../../diagnosis/evidence/witness.ts';
 import { plural } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { type Candidate, decay, formatSeconds, weights } from './explanation.ts';
-import { mayHaveFailedOver } from '../../diagnosis/links/failovers.ts';
 import { getRestartNs, getSuccessor } from './links/fault-links.ts';
 import { type Links, countPassesWithout } from './links/links.ts';
 import { findRolesAt, isSoleLeader, type RoleChange } from '../../diagnosis/roles.ts';
-import type { Evidence } from '../../diagnosis/links/evidence.ts';
+import type { LocatedViolation } from '../../diagnosis/links/located-violations.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
-import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
+import { getEvidence } from '../../core/verdict/verdict.ts';
 
 const maxAmbushSteps = 3;
 
@@ -33,10 +32,18 @@ function describeFailedAttempts({ failedAttempts }: FaultReport): string {
   return `, after ${plural(count, 'failed attempt')} (${shorten(firstError, 200)})`;
 }
 
-function describeSuccessor(span: FaultSpan, scene: Scene): string {
+/** A follower may acknowledge a write too, so only a report of the node shows that it took over. */
+function describeSuccessor(span: FaultSpan, { roles }: Scene): string {
   const successor = getSuccessor(span);
   if (successor === undefined) return '';
-  return `; ${successor} ${mayHaveFailedOver(scene) ? 'took over' : 'acknowledged a write'}`;
+  const hasLed = roles.some(
+    ({ node, leads, timeNs }) =>
+      node === successor &&
+      leads !== undefined &&
+      timeNs > span.begin.timeNs &&
+      timeNs <= (span.end?.timeNs ?? Infinity),
+  );
+  return `; ${successor} ${hasLed ? 'took over' : 'acknowledged a write'}`;
 }
 
 /** An injection that takes longer than this has two times, because operations can succeed meanwhile. */
@@ -110,7 +117,7 @@ export function listTracedRestartSteps({ roles }: Scene, { first, faults }: Link
 
 /** The two status reports that contradict each other. */
 export function listReportSteps({ part }: Scene): Candidate[] {
-  const evidence = getVerdictEvidence(part);
+  const evidence = getEvidence(part);
   if (evidence.kind !== 'reports') return [];
   return evidence.reports.map(({ node, timeNs, text }, at) => ({
     kind: 'observation',
@@ -124,7 +131,7 @@ export function listReportSteps({ part }: Scene): Candidate[] {
 }
 
 /** Finds the last election before a violation that one of its nodes has won, or that has deposed one. */
-function findLastLeaderChange({ nodes, atNs, scene }: Evidence): RoleChange | undefined {
+function findLastLeaderChange({ nodes, atNs, scene }: LocatedViolation): RoleChange | undefined {
   const leaders = scene.roles.filter(({ leads, timeNs }) => leads !== undefined && timeNs <= atNs);
   const isInvolved = (change: RoleChange | undefined): boolean =>
     nodes.length === 0 || nodes.includes(change?.node ?? '');

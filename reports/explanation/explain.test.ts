@@ -7,6 +7,7 @@ import { apiOps } from '../../core/api/description.ts';
 import { explain } from './explain.ts';
 import type { Records } from '../../diagnosis/scene.ts';
 import { formatExplanation } from './text.ts';
+import { restoreEvidence } from '../../commands/shared/readers/derive-evidence.ts';
 
 function operate(node: string, op: string, value: Json, more: object = {}): object[] {
   const call = { process: Number(node.slice(1)), op, key: 'k', node };
@@ -31,12 +32,12 @@ function explainLoss(script: readonly object[], records: Partial<Records> = {}):
     count: 1,
     examples: [{ words: 'element 5 is missing', value: 5, events: marked }],
   };
-  const verdict = {
+  const verdict = restoreEvidence({
     checker: 'set-full',
     valid: 'invalid',
     summary: 'element 5 is missing',
     details: { lost },
-  } as const;
+  });
   const explanation = explain({ history: historyOf(events), results: { verdict }, ...records });
   return formatExplanation(explanation).replaceAll(/\s+/gu, ' ');
 }
@@ -98,7 +99,12 @@ describe('an explanation on real processes', () => {
 
   it('states what the headline leaves out', () => {
     const details = { isCustom: true, guarantee: 'exactly once', weakerGuarantee: '--delivery x' };
-    const verdict = { checker: 'jobs', valid: 'invalid', summary: 'twice', details } as const;
+    const verdict = restoreEvidence({
+      checker: 'jobs',
+      valid: 'invalid',
+      summary: 'twice',
+      details,
+    });
     expect(explainLoss(restart, { results: { verdict } })).toContain(
       'Guarantee checked: exactly once. A weaker guarantee allows this: --delivery x',
     );
@@ -162,7 +168,7 @@ it('a panic in a log without times is told with the requests that the service fa
   ].map((event, index) => ({ ...event, index, timeNs: index * 5e8 }) as HistoryEvent);
   const summary = 'node n1 logged a panic';
   const details = { panic: { count: 1, examples: [{ words: summary, node: 'n1' }] } };
-  const verdict = { checker: 'log-patterns', valid: 'invalid', summary, details } as const;
+  const verdict = restoreEvidence({ checker: 'log-patterns', valid: 'invalid', summary, details });
   const plan = { concurrency: 1, world: 'local' } as Records['plan'];
   expect(explain({ history: historyOf(events), results: { verdict }, plan })?.mainNotes).toEqual([
     'No fault was injected in this run.',

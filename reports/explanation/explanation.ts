@@ -1,4 +1,4 @@
-import type { Reproduction } from '../../core/verdict/cause.ts';
+import type { Reproduction } from '../../core/verdict/evidence.ts';
 import type { RawExchange } from '../../core/history/event.ts';
 import type { StateSummary } from '../../core/protocol/state-summary.ts';
 import type { TimedEvent } from '../../core/run/timeline.ts';

@@ -8,7 +8,7 @@ import {
   getEffectNs,
   isStorageLink,
 } from '../../core/verdict/cause.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { Finding } from '../../core/verdict/finding.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { resolutionNs } from '../../diagnosis/links/incidents.ts';
 import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
@@ -160,7 +160,7 @@ function describeCallStack(call: CauseCall): LeadStack | [] {
   return { title: `O${describeCauseCall(call).slice(1)}`, stack: formatFrames(stack) };
 }
 
-function describeAccesses(finding: RunFinding | undefined): LeadStack[] {
+function describeAccesses(finding: Finding | undefined): LeadStack[] {
   // UBSan names only a line, which the headline has.
   const accesses = (finding?.report?.accesses ?? []).filter(({ stack }) => stack[0]?.name !== '');
   return accesses.map(({ action, stack }) => ({
@@ -169,7 +169,7 @@ function describeAccesses(finding: RunFinding | undefined): LeadStack[] {
   }));
 }
 
-function describeLockHolder(finding: RunFinding | undefined): LeadStack[] {
+function describeLockHolder(finding: Finding | undefined): LeadStack[] {
   if (finding?.lockHolder === undefined) return [];
   const { takenAt, state, stack } = finding.lockHolder;
   const taken = takenAt === undefined ? '' : ` took it at ${takenAt}, and`;

@@ -4,7 +4,7 @@ import type { Links } from './links/links.ts';
 import type { Recording } from '../../diagnosis/links/recording.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
 import { dropLabel, readLogTime } from './log-times.ts';
-import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
+import { getEvidence } from '../../core/verdict/verdict.ts';
 import type { EvidenceCrash } from '../../core/verdict/evidence.ts';
 
 const maxStackLines = 12;
@@ -22,26 +22,26 @@ export interface ReportedCrash {
 }
 
 function getCrashes({ part }: Scene): readonly EvidenceCrash[] {
-  const evidence = getVerdictEvidence(part);
+  const evidence = getEvidence(part);
   return evidence.kind === 'crashes' ? evidence.crashes : [];
 }
 
 /** The first crash of each cause that the verdict reports. */
 export function listCrashes(scene: Scene): ReportedCrash[] {
   const byCause = Map.groupBy(getCrashes(scene), (crash) =>
-    [toKind(crash.cause), ...formatStack(crash.stack)].join('\n'),
+    [toKind(crash.lastMessage), ...formatStack(crash.stack)].join('\n'),
   );
   return [...byCause.values()]
     .slice(0, maxCrashes)
     .flatMap(([first]) => first ?? [])
-    .map(({ summary, cause, log, stack }) => ({
+    .map(({ summary, lastMessage, log, stack }) => ({
       summary,
       stack: formatStack(stack),
       // The end of a long report of a crash may be only a dump of registers.
       log:
-        cause === '' || log.some((line) => line.includes(cause))
+        lastMessage === '' || log.some((line) => line.includes(lastMessage))
           ? log
-          : [cause, '…', ...log.slice(-2)],
+          : [lastMessage, '…', ...log.slice(-2)],
     }));
 }
 
@@ -72,7 +72,7 @@ export function listCrashSteps(scene: Scene): Candidate[] {
     text: `${summary}. Its log${stack.length > 0 ? ' and its stack' : ''}:`,
     log: [...log.map(dropColors), ...stack],
   }));
-  const evidence = getVerdictEvidence(scene.part);
+  const evidence = getEvidence(scene.part);
   const thrown = (evidence.kind === 'exceptions' ? evidence.thrown : [])
     .slice(0, 1)
     .map(({ node: own, stack, input }) => ({

@@ -121,13 +121,10 @@ export function listEarlierEvidence({ evidence, skipsEarliest }: Links): Candida
 
 /** Where the programs were blocked when the run gave up on them. */
 export function listStackSteps(scene: Scene): Candidate[] {
-  const { log, node, cause } =
-    scene.results.findings?.find(
-      ({ kind, status }) => kind === 'outage' && status === 'violation',
-    ) ?? {};
+  const { log, node, signature } = scene.finding;
   if (log === undefined || !isStall(scene)) return [];
   return [
-    ...(cause === signatures.deadlock && node !== undefined ? describeHang(node, scene) : []),
+    ...(signature === signatures.deadlock && node !== undefined ? describeHang(node, scene) : []),
     {
       kind: 'observation',
       timeNs: Infinity,

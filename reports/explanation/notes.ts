@@ -19,7 +19,8 @@ import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
 import { describeOddResponse } from './oddities.ts';
 import { type Scene, isLocated } from '../../diagnosis/scene.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
-import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
+import { type Verdict, getEvidence } from '../../core/verdict/verdict.ts';
+import { listAnomalies } from '../../diagnosis/findings.ts';
 import type { OpEvent } from '../../core/history/event.ts';
 
 const maxOtherViolations = 3;
@@ -121,7 +122,7 @@ function describeFailedRequests(history: Scene['history']): string[] {
 /** What may settle the violation, and what else is wrong. */
 function listAdvice(scene: Scene, links: Links): string[] {
   const { details } = scene.part;
-  const evidence = getVerdictEvidence(scene.part);
+  const evidence = getEvidence(scene.part);
   return [
     ...describeSuspectRequest(scene),
     ...describeReportedFailure(scene),
@@ -313,14 +314,16 @@ function describeWeakerGuarantee(scene: Scene, { evidence, others }: Links): str
   return isString(weakerGuarantee) ? [`A weaker guarantee allows this: ${weakerGuarantee}`] : [];
 }
 
-function getDetails({ results, part }: Scene): JsonObject {
-  const { details } = results.verdict.parts?.find(({ valid }) => valid === 'invalid') ?? part;
+function getDetails({ results, finding, part }: Scene): JsonObject {
+  const hasFinding = (check: Verdict): boolean =>
+    listAnomalies(check).some(({ signature }) => signature === finding.signature);
+  const { details } = results.verdict.parts?.find(hasFinding) ?? part;
   return { ...part.details, ...details };
 }
 
 /** Without steps, the checker's further examples or its details are all that can be shown. */
 function describeUnlocated({ part, violation, examples }: Scene): string[] {
-  const evidence = getVerdictEvidence(part);
+  const evidence = getEvidence(part);
   const data = evidence.kind === 'custom' ? evidence.data : part.details;
   const isShown = violation.kind === 'other' && data !== undefined;
   return [

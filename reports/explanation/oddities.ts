@@ -1,8 +1,7 @@
 // The plain facts about a wrong result that a person would notice in the history, and no checker looks for.
 import type { Operation } from '../../core/history/history.ts';
 import { type Access, isRead, listResults, listWrites } from '../../diagnosis/evidence/accesses.ts';
-import { readRaw } from '../../diagnosis/evidence/guards.ts';
-import { isList } from '../../diagnosis/evidence/json.ts';
+import { isList, readRaw } from '../../diagnosis/evidence/json.ts';
 import { createLabel, visitOperations } from '../../diagnosis/evidence/witness.ts';
 import { count } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';

@@ -1,5 +1,5 @@
 // The story of a violation that comes with the fewest requests that show it.
-import type { Reproduction } from '../../core/verdict/cause.ts';
+import type { Reproduction } from '../../core/verdict/evidence.ts';
 import { findReproduction } from '../../diagnosis/reproduction.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
 import type { Explanation, Lead } from './explanation.ts';
@@ -10,6 +10,7 @@ export const reproductionTitles = {
 };
 
 export function explainReproduction({
+  finding,
   part,
   results,
   settings = [],
@@ -17,7 +18,7 @@ export function explainReproduction({
   const reproduction = findReproduction(part);
   if (reproduction === undefined) return undefined;
   const others = (results.causes ?? []).filter(
-    ({ violation }) => violation.summary !== part.summary,
+    ({ violation }) => violation.signature !== finding.signature,
   );
   const mainNotes = others.map(({ violation }) => `Also invalid: ${violation.summary}`);
   const notes = [adviseDeclaration(reproduction), ...mainNotes];

@@ -1,5 +1,6 @@
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
-import { type Reproduction, describeLink, isLinked } from '../../core/verdict/cause.ts';
+import { describeLink, isLinked } from '../../core/verdict/cause.ts';
+import type { Reproduction } from '../../core/verdict/evidence.ts';
 import type { LaneItem } from '../evidence/layout.ts';
 import { drawCycle } from '../evidence/ring.ts';
 import { drawLaneChart } from '../evidence/lane-chart.ts';
@@ -19,7 +20,7 @@ import {
 } from '../page/elements.ts';
 import type { BugSummary } from '../../core/run/bug-summary.ts';
 import type { Run } from '../../core/run/run.ts';
-import { findLeadingBugNumber } from '../../diagnosis/bugs/lead-with.ts';
+import { findLeadingBugNumber } from '../../diagnosis/bugs/subject.ts';
 import { formatBugAddress } from '../replay-command.ts';
 import { getExplanation } from './explain.ts';
 import { type ExplainedStep, type Explanation, type Lead, noLead } from './explanation.ts';

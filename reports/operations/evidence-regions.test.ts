@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Verdict } from '../../core/verdict/verdict.ts';
 import { invalidRun } from '../testing/invalid-run.ts';
 import { findEvidenceRegions } from './evidence-regions.ts';
+import { restoreEvidence } from '../../commands/shared/readers/derive-evidence.ts';
 
 describe('evidence regions', () => {
   it('start with the witness, even if it is an invariant violation', () => {
@@ -11,12 +11,12 @@ describe('evidence regions', () => {
       timeNs: 8e9,
       summary: 'n1 too',
     };
-    const states: Verdict = {
+    const states = restoreEvidence({
       checker: 'states',
       valid: 'invalid',
       summary: 'one leader a term did not hold: n1 too',
       details: { breaches: [brokenInvariant] },
-    };
+    });
     const { history, results } = invalidRun();
     const verdict = { ...results.verdict, parts: [states, ...(results.verdict.parts ?? [])] };
     const found = findEvidenceRegions({ history, results: { ...results, verdict } });

@@ -2,6 +2,7 @@ import type { DependencyKind, TransactionCycle } from '../../core/verdict/eviden
 import type { Json } from '../../core/json.ts';
 import type { Run } from '../../core/run/run.ts';
 import { type SampleOptions, sampleRun } from './sample-run.ts';
+import { restoreEvidence } from '../../commands/shared/readers/derive-evidence.ts';
 
 /** Write skew: two transactions that each missed the other's append. */
 export const writeSkew: TransactionCycle = {
@@ -65,6 +66,6 @@ export function cycleRun(
   const run = sampleRun(options);
   const summary = `not serializable: G2-item, ${writeSkew.summary}`;
   const details = { cycles: cycles as unknown as Json };
-  const verdict = { checker: 'list-append', valid: 'invalid', summary, details } as const;
+  const verdict = restoreEvidence({ checker: 'list-append', valid: 'invalid', summary, details });
   return { ...run, results: { ...run.results, valid: 'invalid', reason: summary, verdict } };
 }

@@ -3,6 +3,7 @@ import { historyOf } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Run } from '../../core/run/run.ts';
 import { invalidRun, staleRead } from './invalid-run.ts';
+import { restoreEvidence } from '../../commands/shared/readers/derive-evidence.ts';
 
 /**
  * Builds a sample run in which every externally controlled string is `value`, to test that reports
@@ -42,13 +43,13 @@ export function hostileRun(value: string): Run {
     results: {
       ...run.results,
       reason: value,
-      verdict: {
+      verdict: restoreEvidence({
         checker: value,
         valid: 'invalid',
         summary: value,
         details: { failures: [failure, { strange: value }], [value]: value },
         parts: [{ checker: value, valid: 'unknown', summary: value }],
-      },
+      }),
       faults: faults.map((each) => ({ ...each, fault: value, effects: { [value]: value } })),
       stats: {
         ...stats,

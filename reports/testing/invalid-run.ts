@@ -1,6 +1,7 @@
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Run } from '../../core/run/run.ts';
 import { type SampleOptions, sampleRun } from './sample-run.ts';
+import { restoreEvidence } from '../../commands/shared/readers/derive-evidence.ts';
 
 /** Builds a run with a stale read and the evidence that a checker would produce. */
 export function invalidRun(options: SampleOptions = {}): Run {
@@ -14,7 +15,7 @@ export function invalidRun(options: SampleOptions = {}): Run {
       valid: 'invalid',
       reason: `the register is not linearizable at 1 of 5 keys: ${summary}`,
       exitCode: 1,
-      verdict: {
+      verdict: restoreEvidence({
         checker: 'register',
         valid: 'invalid',
         summary,
@@ -37,7 +38,7 @@ export function invalidRun(options: SampleOptions = {}): Run {
             summary: 'every node answered again after healing',
           },
         ],
-      },
+      }),
     },
   };
 }

@@ -79,8 +79,8 @@ async function isHopeless({ id }: Node, context: RunContext): Promise<boolean> {
   const failed = exits.filter((exit) => exit.node === id && exit.failedAfterHealing === true);
   const last = failed.at(-1);
   if (last === undefined || !isViolation(last)) return false;
-  const describe = ({ code, signal, cause }: Crash): string =>
-    `${code} ${signal} ${classifyLogLine(cause)}`;
+  const describe = ({ code, signal, lastMessage }: Crash): string =>
+    `${code} ${signal} ${classifyLogLine(lastMessage)}`;
   const same = failed.slice(failed.findLastIndex((exit) => describe(exit) !== describe(last)) + 1);
   const durationNs = last.seen.latestNs - (same[0] ?? last).seen.latestNs;
   return same.length >= sameFailure.minStarts && durationNs >= sameFailure.minNs;

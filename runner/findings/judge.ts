@@ -10,6 +10,7 @@
 import type { Judgment } from '../../core/verdict/finding.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { blameGaps } from '../../core/simulation/simulator-limits.ts';
+import { classifyMessage } from '../../diagnosis/failure-kind.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { findSignal, reportsBusError } from '../logs/defects.ts';
 import { findExpectedExit } from './expected-exits.ts';
@@ -34,7 +35,12 @@ import { createTraits } from '../../core/system/defaults.ts';
 
 const violation: Judgment = { status: 'violation' };
 const doubt = (remedy: string): Judgment => ({ status: 'doubt', remedy });
-const excuse = (event: string): Judgment => ({ status: 'excused', excuse: event });
+/** An event with a time or another particular needs a `signature`, by which a campaign groups its runs. */
+const excuse = (event: string, signature?: string): Judgment => ({
+  status: 'excused',
+  excuse: event,
+  ...(signature !== undefined && { excuseSignature: signature }),
+});
 
 const noCircumstances: Circumstances = {
   plan: { world: 'local', settings: {} },
@@ -102,7 +108,10 @@ function judgeServiceExit(
   );
   return fault === undefined
     ? doubt('if the test does not need it, give it `profiles` in the Compose file')
-    : excuse(`it followed ${nameFault(fault)}, and only nodes must survive faults`);
+    : excuse(
+        `it followed ${nameFault(fault)}, and only nodes must survive faults`,
+        `after ${fault.fault}`,
+      );
 }
 
 /**
@@ -160,7 +169,7 @@ function explainByFault(
 ): Judgment | undefined {
   const { effects = {}, requires = {}, variant = '', activeNs = 0, healNs = Infinity } = fault;
   // After a node has lost synced data, its peers may detect the contradiction, or trip over it.
-  if (destroysData(fault)) return excuse(describeAssumption(fault));
+  if (destroysData(fault)) return excuse(describeAssumption(fault), `outside ${fault.fault}`);
   const ranUnderFault = (seen.startNs ?? -Infinity) < healNs;
   const undecided = doubt(`${nameFault(fault)} may be the reason; ${advise(fault)}`);
   const isOfDisk = requires.changes === 'disk';
@@ -180,13 +189,13 @@ function explainByFault(
   // To tear a write, dtest makes the bundled node server exit in the middle of it.
   const isTearing = isOfDisk && variant === 'torn' && getNodeKind(plan) !== 'program';
   if (isTearing && fault.targets.includes(seen.node) && seen.latestNs <= activeNs)
-    return excuse(`${nameFault(fault)} ended it in the middle of a write`);
+    return excuse(`${nameFault(fault)} ended it in the middle of a write`, 'torn write');
   if (!mayFailCalls) return undefined;
   // dtest cannot see the calls of a real process, so any exit during the fault may have followed one.
   const mayBeImmediate = seen.manner === 'exit' && seen.latestNs <= fault.endNs;
   if (ranUnderFault && isOfDisk && seen.namesDiskError !== true && !mayBeImmediate)
     return doubtUnnamedError(`it ran under ${nameFault(fault)}`);
-  if (ranUnderFault) return excuse(`it ran under ${nameFault(fault)}`);
+  if (ranUnderFault) return excuse(`it ran under ${nameFault(fault)}`, `under ${fault.fault}`);
   // A real file system may go on failing calls after the fault, and dtest cannot see them.
   return isOfDisk ? undecided : undefined;
 }
@@ -200,7 +209,7 @@ function explainByProcess(
   const failedCall = mustSurviveDisk(circumstances) ? undefined : seen.failedCall;
   if (failedCall !== undefined) {
     const event = `${failedCall} in this process`;
-    if (hasGivenUpOnCall(seen)) return excuse(event);
+    if (hasGivenUpOnCall(seen)) return excuse(event, classifyMessage(failedCall));
     if (seen.manner !== 'exit' || startObstacle === undefined) return doubtUnnamedError(event);
   }
   if (startObstacle === undefined) return undefined;
@@ -208,7 +217,7 @@ function explainByProcess(
     ? doubt(
         'it had just started; if it refuses to start in this way, declare that in `expectedExits`',
       )
-    : excuse(startObstacle);
+    : excuse(startObstacle, 'obstacle at the start');
 }
 
 /**
@@ -267,7 +276,7 @@ function excuseByLostData(
   const fault = listFaults(circumstances, atNs).find(
     (each) => destroysData(each) || (each.changedFiles ?? 0) > 0,
   );
-  if (fault !== undefined) return excuse(describeAssumption(fault));
+  if (fault !== undefined) return excuse(describeAssumption(fault), `outside ${fault.fault}`);
   return wasMemoryLost ? excuse('a node had restarted, and the nodes store no data') : undefined;
 }
 
@@ -281,7 +290,7 @@ function judgeTwoLeaders(seen: TwoLeaders, { system }: Circumstances): Judgment 
   const declared = system.traits.leaderReports?.term;
   if (declared === 'election') return violation;
   if (hasCommitted && (areClaimsNew || declared === 'last-entry')) return violation;
-  if (!hasCommitted && signOfLag !== undefined) return excuse(signOfLag);
+  if (!hasCommitted && signOfLag !== undefined) return excuse(signOfLag, 'lagging report');
   return doubt(
     "declare what the term is with `leaderReports: { term: 'election' }`, 'last-entry' or 'approximate'",
   );
@@ -296,7 +305,7 @@ function judgeDivergence(
   { system }: Circumstances,
 ): Judgment {
   if (isLasting || system.traits.leaderReports?.hash === 'exact') return violation;
-  if (signOfLag !== undefined) return excuse(signOfLag);
+  if (signOfLag !== undefined) return excuse(signOfLag, 'lagging report');
   return doubt(
     "declare whether the hash is read together with its index, with `leaderReports: { hash: 'exact' }` or 'approximate'",
   );
@@ -351,10 +360,10 @@ function judgeOutageAfterDiskError(
   const hasGivenUp = responses === 'errors' && !mustSurviveDisk(circumstances);
   if (hasGivenUp)
     return wasRestarted
-      ? excuse(`${failedCall} in its process`)
+      ? excuse(`${failedCall} in its process`, classifyMessage(failedCall))
       : doubt('if it needs a restart then, add kill to --nemesis');
   const reason = findExcuseToStayDown(circumstances);
-  if (reason !== undefined) return excuse(reason);
+  if (reason !== undefined) return excuse(reason, 'may stay down');
   if (isDeadlock === true) return violation;
   return doubt(
     "if it stops on purpose, let it exit or answer with an error; `mustSurvive: ['disk']` makes this a violation",
@@ -431,7 +440,9 @@ function explainStayingDown(
 ): Judgment | undefined {
   const reason = findReasonToStayDown(faults, circumstances);
   if (reason === undefined) return undefined;
-  return scope === 'node' ? excuse(reason) : doubt(`${reason}, so this may be intended`);
+  return scope === 'node'
+    ? excuse(reason, 'may stay down')
+    : doubt(`${reason}, so this may be intended`);
 }
 
 function findReasonToStayDown(

@@ -1,5 +1,5 @@
 import { hasDataDirectory } from '../../core/cluster/real-node.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { JudgedObservation } from '../../core/verdict/finding.ts';
 import { findRespondingNode } from '../../core/history/history.ts';
 import { readOperations } from '../../core/history/read-history.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
@@ -51,27 +51,23 @@ export async function checkLeaderReports(
   const all = mayHaveConflicts(reports) ? await judgeConflicts(context, reports) : [];
   const judged = sortByStatus(all).filter(({ kind }) => kind !== 'two-leaders' || !isInHistory);
   const findings = [
-    ...judged.map(({ conflict: _, ...finding }) => finding),
+    ...judged,
     ...(isHealthy && !isInHistory ? listMissingComparisons(reports) : []),
     ...listChangingShards(context.observer.statusSamples),
   ];
-  const [worst] = judged;
-  const evidence = worst?.status === 'violation' ? describeViolation(worst.conflict) : undefined;
-  return (
-    summarizeFindings(checker, findings, evidence) ?? (isInHistory ? undefined : summarize(reports))
-  );
+  return summarizeFindings(checker, findings) ?? (isInHistory ? undefined : summarize(reports));
 }
 
 const descriptions = {
   'two-leaders': {
     anomaly: 'two leaders',
-    cause: signatures.twoLeaders,
+    signature: signatures.twoLeaders,
     advice:
       'If two nodes may lead with the same number, as in one round of Paxos, report the whole ballot as the term, or no term. If they lead different groups, report `shard`.',
   },
   'diverged-replicas': {
     anomaly: 'diverged replicas',
-    cause: signatures.divergedReplicas,
+    signature: signatures.divergedReplicas,
     advice:
       'The hash must cover only replicated state, in a fixed order, and be read together with the index.',
   },
@@ -80,7 +76,7 @@ const descriptions = {
 async function judgeConflicts(
   context: RunContext,
   reports: ReportLog,
-): Promise<(RunFinding & { readonly conflict: Conflict })[]> {
+): Promise<JudgedObservation[]> {
   const circumstances = getCircumstances(context);
   const incarnations = await listIncarnationSpans(context.cluster.nodes, context.recorder.nowNs);
   const memoryLostNs = (await isDurable(context))
@@ -90,7 +86,9 @@ async function judgeConflicts(
   return listConflicts(reports, { updates, incarnations }).map((conflict) => {
     const { kind, summary, atNs } = conflict;
     const judgment = judge({ ...conflict, wasMemoryLost: memoryLostNs <= atNs }, circumstances);
-    return { kind, cause: descriptions[kind].cause, summary, atNs, ...judgment, conflict };
+    const { signature } = descriptions[kind];
+    const evidence = judgment.status === 'violation' && { evidence: describeViolation(conflict) };
+    return { kind, signature, summary, atNs, ...evidence, ...judgment };
   });
 }
 
@@ -123,12 +121,13 @@ function describeViolation({ kind, reports }: Conflict): Evidence {
   return { kind: 'reports', reports, advice, site: { anomaly, node, atNs } };
 }
 
-function listMissingComparisons({ shards }: ReportLog): RunFinding[] {
+function listMissingComparisons({ shards }: ReportLog): JudgedObservation[] {
   const replicated = [...shards.values()].filter(({ nodesWithHashes }) => nodesWithHashes.size > 1);
   if (replicated.length === 0 || replicated.some(({ comparedIndexes }) => comparedIndexes > 0))
     return [];
   return [
     reportMissingEvidence(
+      signatures.hashesNotCompared,
       'the state hashes were not compared, because no two nodes reported the same applied index; report the index in the replicated log, or no hash',
     ),
   ];
@@ -138,7 +137,7 @@ function listMissingComparisons({ shards }: ReportLog): RunFinding[] {
 const maxOwnShards = 8;
 
 /** If a counter is taken for the name of a shard, no two leaders are ever in the same one. */
-export function listChangingShards(samples: readonly StatusSample[]): RunFinding[] {
+export function listChangingShards(samples: readonly StatusSample[]): JudgedObservation[] {
   const byNode = Map.groupBy(
     samples.flatMap(({ statuses }) => Object.entries(statuses)),
     ([node]) => node,
@@ -150,6 +149,7 @@ export function listChangingShards(samples: readonly StatusSample[]): RunFinding
   if (!isChanging) return [];
   return [
     reportMissingEvidence(
+      signatures.leadersNotCompared,
       'the leaders were not compared, because the shard of a node kept changing; the last of three fields in `leader` is the shard, so follow an applied index with a hash, or use a function',
     ),
   ];

@@ -1,6 +1,7 @@
 import type { NodeStatus } from '../../core/cluster/node-status.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import type { RunWarning } from '../../core/run/run.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 
 /** Warns of the fields of `leader` that dtest ignores, or reads as something else than they are. */
 export function warnOfIgnoredFields(samples: readonly StatusSample[]): RunWarning[] {
@@ -15,7 +16,7 @@ function warnOfUnknownFields(statuses: readonly NodeStatus[]): RunWarning[] {
   const fields = statuses.find((status) => status.ignoredFields)?.ignoredFields;
   if (fields === undefined) return [];
   const summary = `expected \`leader\` to return only leader, term, shard, appliedIndex and stateHash, so these fields were ignored: ${fields.join(', ')}; rename or remove them`;
-  return [{ summary, log: [] }];
+  return [{ signature: signatures.ignoredLeaderFields, summary, log: [] }];
 }
 
 /** A node may move to another shard, but hardly twice in one run, and each time to a higher number. */
@@ -35,7 +36,7 @@ function warnOfGrowingShard(statuses: readonly NodeStatus[]): RunWarning[] {
     const isGrowing = first.every((number, at) => number > (first[at - 1] ?? -Infinity));
     if (first.length < minGrowingShards || !isGrowing) continue;
     const summary = `expected the third field of \`leader\` to be a shard, but it grows like an applied index (${node} reported ${first.join(', ')}); use \`-> leader, term\`, or \`-> leader, term, applied, hash\`, or a function that returns \`appliedIndex\``;
-    return [{ summary, log: [], concernsSystemFile: true }];
+    return [{ signature: signatures.growingShard, summary, log: [], concernsSystemFile: true }];
   }
   return [];
 }

@@ -8,7 +8,7 @@ import {
   raceReport,
   sanitizerReport,
 } from '../../checkers/log-patterns.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { JudgedObservation } from '../../core/verdict/finding.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { RunWarning } from '../../core/run/run.ts';
@@ -17,11 +17,15 @@ import { findExpectedExit } from '../findings/expected-exits.ts';
 import {
   type JudgedVerdict,
   reportMissingEvidence,
-  sortByStatus,
   summarizeFindings,
 } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
-import type { Circumstances, Declarations, ObservedOutage } from '../findings/observation.ts';
+import type {
+  Circumstances,
+  Declarations,
+  ObservedOutage,
+  Occurrence,
+} from '../findings/observation.ts';
 import { type JudgedCrash, isViolation } from '../verdict/crashes.ts';
 import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { parseAssertion } from './assertions.ts';
@@ -44,7 +48,7 @@ import {
   findUncaughtExceptions,
   normalizeLine,
 } from './uncaught-exceptions.ts';
-import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
+import { getEvidence } from '../../core/verdict/verdict.ts';
 import { isLink } from './python-tracebacks.ts';
 import { findDetectorReports } from './detector-reports.ts';
 import { addSources, classifyReport, describeReport } from './detector-findings.ts';
@@ -117,7 +121,10 @@ export async function analyzeLogs(
     ({ name }) => name !== 'uncaught error' || options.crashes === undefined,
   );
   const reported = logs.map((log) => takeReports(log, options));
-  const detected = summarizeReports(reported.flatMap((each) => each.findings));
+  const detected = summarizeFindings(
+    'detectors',
+    reported.flatMap((each) => each.findings),
+  );
   if (detected !== null) verdicts.push(detected);
   const sorted = reported.map(({ log }) => sortLines(log, patterns, options));
   const findings = sorted.flatMap((each) => each.findings);
@@ -126,9 +133,13 @@ export async function analyzeLogs(
     patterns,
   );
   const { checker, valid, summary, details } = counted;
-  const judged = summarizeFindings(checker, findings, getVerdictEvidence(counted), details);
-  const isCountedWorst = judged === null || valid === 'invalid';
-  verdicts.push(isCountedWorst ? { ...(judged ?? counted), valid, summary, findings } : judged);
+  // The verdict on all lines quotes the first violation, with their counts.
+  const first =
+    valid === 'invalid' ? findings.find(({ status }) => status === 'violation') : undefined;
+  const quoting = findings.map((each) =>
+    each === first ? { ...each, headline: summary, evidence: getEvidence(counted) } : each,
+  );
+  verdicts.push(summarizeFindings(checker, quoting, details) ?? { ...counted, findings });
   return { verdicts, warnings: sorted.flatMap(({ warnings }) => warnings) };
 }
 
@@ -167,7 +178,7 @@ function takeReports(log: NodeLog, options: LogCheckerOptions): Omit<SortedLines
     (options.crashes ?? []).filter((crash) => crash.node === node && crash.detected !== undefined),
   );
   const locate = createLineLocator({ node, lines }, options);
-  const findings = reports.flatMap((found): RunFinding | [] => {
+  const findings = reports.flatMap((found): JudgedObservation | [] => {
     if (findCrash(normalized[found.at] ?? '', () => locate(found.at)) !== undefined) return [];
     const report = addSources(found, options.system);
     const origin = describeOrigin(locate(found.at));
@@ -177,7 +188,7 @@ function takeReports(log: NodeLog, options: LogCheckerOptions): Omit<SortedLines
       ...seen,
       ...classifyReport(report),
       summary: `${node} reported ${describeReport(report)}`,
-      ...(Number.isFinite(origin.latestNs) && { atNs: origin.latestNs }),
+      ...locateLine(node, origin, report.kind),
       log: whole.slice(0, 1),
       ...judge({ ...seen, ...origin, lines: whole, manner: 'defect' }, options),
     };
@@ -186,16 +197,20 @@ function takeReports(log: NodeLog, options: LogCheckerOptions): Omit<SortedLines
   return { log: { ...log, lines: lines.map((line, at) => (taken.has(at) ? '' : line)) }, findings };
 }
 
-function summarizeReports(findings: readonly RunFinding[]): JudgedVerdict | null {
-  const [{ report, node, atNs } = {}] = sortByStatus(findings);
-  const site = { anomaly: report?.kind, node, atNs };
-  return summarizeFindings('detectors', findings, { kind: 'statement', site });
+/** Returns the time and the evidence of a finding in a log. */
+function locateLine(
+  node: NodeId,
+  { latestNs }: Occurrence,
+  anomaly?: string,
+): Pick<JudgedObservation, 'atNs' | 'evidence'> {
+  const time = Number.isFinite(latestNs) && { atNs: latestNs };
+  return { ...time, evidence: { kind: 'statement', site: { anomaly, node, ...time } } };
 }
 
 interface SortedLines {
   /** Every line is empty that does not match a pattern, or is no violation. */
   readonly log: NodeLog;
-  readonly findings: readonly RunFinding[];
+  readonly findings: readonly JudgedObservation[];
   /** One for each kind of error that the node handled or survived. */
   readonly warnings: readonly RunWarning[];
 }
@@ -212,7 +227,7 @@ function sortLines(
   const exceptions = findUncaughtExceptions(lines.join('\n'));
   const isUnhandled = createUnhandledTest(node, exceptions, options);
   const locate = createLineLocator({ node, lines }, options);
-  const findings: RunFinding[] = [];
+  const findings: JudgedObservation[] = [];
   const survived: SurvivedError[] = [];
   const kept = lines.map(removeTimeLabel).map((line, at) => {
     const assertion = parseAssertion(line);
@@ -221,7 +236,7 @@ function sortLines(
     const seen = { kind: 'logged-failure', node, lines: [line] } as const;
     const findException = (): UncaughtException | undefined =>
       exceptions.find((each) => each.at === at);
-    const report = (cause: string, summary: string, isDefect = false): boolean => {
+    const report = (signature: string, summary: string, isDefect = false): boolean => {
       const origin = describeOrigin(locate(at));
       const judgment = judge(
         {
@@ -232,14 +247,11 @@ function sortLines(
         },
         options,
       );
-      const time = Number.isFinite(origin.latestNs) && { atNs: origin.latestNs };
-      findings.push({ kind: seen.kind, node, cause, summary, ...time, ...judgment });
+      const place = locateLine(node, origin);
+      findings.push({ kind: seen.kind, node, signature, summary, ...place, ...judgment });
       return judgment.status === 'violation';
     };
-    if (assertion === 'unreadable')
-      findings.push(
-        reportMissingEvidence(`${node} logged an assertion that dtest cannot read, ${where}`),
-      );
+    if (assertion === 'unreadable') findings.push(reportUnreadableAssertion(node, where));
     if (typeof assertion === 'object') {
       const { message, location = where } = assertion;
       report(
@@ -260,12 +272,12 @@ function sortLines(
     const isDefect =
       isCaughtDefect || reportsDefect(text) || findException()?.isRuntimeError === true;
     if (name !== undefined && isUnhandled(line)) {
-      const cause = signatures.loggedFailure(name, classifyLogLine(text));
+      const signature = signatures.loggedFailure(name, classifyLogLine(text));
       // Rust has the message of a panic in the next line.
       const { message = '' } = findException() ?? {};
       const whole = message.startsWith(text) ? message : undefined;
       const summary = `${node} logged a ${name} ${where}: ${whole ?? text}`;
-      return report(cause, summary, isDefect) ? (whole ?? line) : '';
+      return report(signature, summary, isDefect) ? (whole ?? line) : '';
     }
     const isMention = name !== undefined && !isRuntimeError && crashWords.test(text);
     if (findExpectedExit(seen, options) === undefined)
@@ -281,6 +293,13 @@ function sortLines(
   return { log: { ...log, lines: kept }, findings: [...findings, ...stalls], warnings };
 }
 
+function reportUnreadableAssertion(node: NodeId, where: string): JudgedObservation {
+  return reportMissingEvidence(
+    signatures.unreadableAssertion,
+    `${node} logged an assertion that dtest cannot read, ${where}`,
+  );
+}
+
 /** A correct server may let the thread of a broken connection die. */
 function listSurvivedExceptions(
   exceptions: readonly UncaughtException[],
@@ -292,7 +311,7 @@ function listSurvivedExceptions(
   declarations: Declarations,
 ): SurvivedError[] {
   return exceptions.flatMap(({ message: line, isConclusive, isRuntimeError, span }) => {
-    const isCrash = crashes.some(({ cause }) => cause === line);
+    const isCrash = crashes.some(({ lastMessage }) => lastMessage === line);
     if (isConclusive || isCrash || findLogPattern(line, patterns) !== undefined) return [];
     const seen = { kind: 'logged-failure', lines: [line] } as const;
     if (findExpectedExit(seen, declarations) !== undefined) return [];

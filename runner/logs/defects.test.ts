@@ -156,7 +156,7 @@ it.each([
   ['a last error without a level', ['[ERROR] lost a peer', 'panic in main: no identity']],
   ['its last line, if the error is old', ['1.000000 | [ERROR] lost n2', '2.000000 | no identity']],
 ])('a crash is named after %s', (_, lines) => {
-  expect(observeExit({ log: lines.join('\n') }).cause).toMatch(/no identity$/);
+  expect(observeExit({ log: lines.join('\n') }).lastMessage).toMatch(/no identity$/);
 });
 
 it.each<[cause: string, code: number, log: string, names: string[]]>([
@@ -181,7 +181,7 @@ it.each<[cause: string, code: number, log: string, names: string[]]>([
     ...observeExit({ code, log, stack }),
     judgment: { status: 'violation' },
   } as const;
-  expect(checkCrashes([crash])?.findings).toMatchObject([{ cause }]);
+  expect(checkCrashes([crash])?.findings).toMatchObject([{ signature: cause }]);
 });
 
 it('an exit does not cover a report that merely precedes it', () => {
@@ -193,7 +193,7 @@ it('an exit does not cover a report that merely precedes it', () => {
 it('a panic with a long message is still the cause of its exit', () => {
   const log = go(`panic: save failed${'\n\twraps: another error'.repeat(60)}`);
   const crash = observeExit({ log });
-  expect(crash.cause).toBe('panic: save failed');
+  expect(crash.lastMessage).toBe('panic: save failed');
   expect(crash.log).toContain('main.save()');
 });
 

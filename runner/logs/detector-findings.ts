@@ -39,10 +39,10 @@ export function addSources(
 /** Returns the parts of a finding that are the same whether or not the process has survived. */
 export function classifyReport(
   report: DetectorReport,
-): Pick<FindingDescription, 'cause' | 'report'> {
+): Pick<FindingDescription, 'signature' | 'report'> {
   // Either access of a race may come first, and `n++` is both a read and a write.
   const places = new Set(report.accesses.map(identifyAccess).sort());
-  return { cause: signatures.detectorReport(report.kind, ...places), report };
+  return { signature: signatures.detectorReport(report.kind, ...places), report };
 }
 
 /** Such as `data race: write in main.serve at store.go:39, previous read in main.list at list.go:8`. */

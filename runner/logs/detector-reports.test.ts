@@ -112,7 +112,7 @@ describe("a detector's report", () => {
   ])('is one violation with the lines of its accesses (%#)', async (log, summary, cause) => {
     const files = { 'table.cc': 'one\n  two\nthree', 'server.go': 'put', 'db/server.go': 'get' };
     expect(await judgeLog(log, files)).toMatchObject([
-      { status: 'violation', summary: `n1 reported ${summary}`, cause },
+      { status: 'violation', summary: `n1 reported ${summary}`, signature: cause },
     ]);
   });
 
@@ -121,7 +121,7 @@ describe("a detector's report", () => {
       const [first = '', second = ''] = lines.map((line) =>
         goFrames(`main.serve kv/main.go:${line}`),
       );
-      return (await judgeLog(goRace(first, second), { 'main.go': source }))[0]!.cause;
+      return (await judgeLog(goRace(first, second), { 'main.go': source }))[0]!.signature;
     };
     const known = await identify('n++\nuse(n)\nbytes++', 1, 2);
     expect(await identify('// New.\nn++\nuse(n)', 3, 2)).toBe(known);
@@ -133,7 +133,7 @@ describe("a detector's report", () => {
     writeFileSync(path, 'secret');
     const frames = [path, '../secret.go'].map((each) => goFrames(`main.serve ${each}:1`));
     const [finding] = await judgeLog(goRace(frames[0]!, frames[1]!), { 'main.go': '' });
-    expect(finding!.cause).toBe('data race in main.serve secret.go:1');
+    expect(finding!.signature).toBe('data race in main.serve secret.go:1');
   });
 
   it('hides no failure that another thread logs within it', async () => {
@@ -149,7 +149,7 @@ describe("a detector's report", () => {
     const text = excerpt.finish();
     expect(text.length).toBeLessThan(100_000);
     expect(await judgeLog(text)).toMatchObject([
-      { cause: 'data race in main.get main.go:1 and main.put main.go:2' },
+      { signature: 'data race in main.get main.go:1 and main.put main.go:2' },
     ]);
   });
 
@@ -163,7 +163,7 @@ describe("a detector's report", () => {
     const words = 'cannot sync: Input/output error';
     const log = `${words}\n${threadRace}ThreadSanitizer: reported 1 warnings\n`;
     expect(observeExit({ log, code: 66 })).toMatchObject({
-      cause: words,
+      lastMessage: words,
       seen: { manner: 'exit', namesDiskError: true },
     });
   });

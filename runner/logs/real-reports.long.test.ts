@@ -10,7 +10,7 @@ import { isLinux } from '../../core/host/platform.ts';
 import { createSourceReader } from '../../core/host/source-lines.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { JudgedObservation } from '../../core/verdict/finding.ts';
 import { createTraits } from '../../core/system/defaults.ts';
 import { observeExit } from '../testing/crashes.ts';
 import { type ObservedCrash, checkCrashes } from '../verdict/crashes.ts';
@@ -33,7 +33,7 @@ async function runProgram(
 }
 
 /** Judges the log of a node that has stayed up. */
-async function judgeLog(log: string): Promise<RunFinding[]> {
+async function judgeLog(log: string): Promise<JudgedObservation[]> {
   const system = { traits: createTraits(), readSourceLine: createSourceReader([cwd]) };
   const options = { plan: planBundled({ nemesis: 'none' }), system, windows: [], crashes: [] };
   const { verdicts } = await checkExcerpts(new Map([['n1', log]]), options as never);
@@ -56,9 +56,7 @@ describe.skipIf(!isLinux() || !isInstalled('cc'))('a sanitizer', { tags: 'gate' 
     ['leak leak', 'detected memory leaks in main `cache = malloc(7);`'],
   ])('names the lines of its report: %s', async (command, signature) => {
     const { output } = await runProgram(command);
-    expect(await judgeLog(output), output).toMatchObject([
-      { status: 'violation', cause: signature },
-    ]);
+    expect(await judgeLog(output), output).toMatchObject([{ status: 'violation', signature }]);
   });
 
   it.each([
@@ -96,7 +94,7 @@ describe.skipIf(!isInstalled('go'))('a nil dereference of Go', { tags: 'gate' },
         const verdict = checkCrashes([{ ...crash, judgment: { status: 'violation' } }]);
         expect(crash.output).toContain('{route: put}');
         expect(crash.seen.manner).toBe('defect');
-        expect(verdict?.findings?.[0]?.cause).toContain(`a node crashed in main.${name}`);
+        expect(verdict?.findings?.[0]?.signature).toContain(`a node crashed in main.${name}`);
       }
     },
   );

@@ -4,7 +4,7 @@
 // happens while a lock is still held. The node then hangs, and has not survived the defect in any useful sense.
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { RunWarning } from '../../core/run/run.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { JudgedObservation } from '../../core/verdict/finding.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 import { judge, judgeSurvivedDefect } from '../findings/judge.ts';
 import type { Circumstances, ObservedOutage } from '../findings/observation.ts';
@@ -32,7 +32,7 @@ export interface SurvivedErrorOptions extends Circumstances {
 }
 
 export interface JudgedErrors {
-  readonly findings: readonly RunFinding[];
+  readonly findings: readonly JudgedObservation[];
   /** One for each kind of error that did no visible harm. */
   readonly warnings: readonly RunWarning[];
 }
@@ -53,7 +53,12 @@ export function judgeSurvivedErrors(
   const warnings = [...Map.groupBy(harmless, ({ name }) => name)].map(([name, all]) => {
     const { line = '', where = '' } = all[0] ?? {};
     const total = all.length === 1 ? '' : ` (lines: ${all.length})`;
-    return { summary: `${options.node} logged an error (${name}) ${where}${total}`, log: [line] };
+    const signature = signatures.handledError(classifyLogLine(line));
+    return {
+      signature,
+      summary: `${options.node} logged an error (${name}) ${where}${total}`,
+      log: [line],
+    };
   });
   // Each request may repeat the same defect.
   const distinct = new Map(
@@ -84,14 +89,14 @@ const roundingNs = 1000;
 function createFinding(
   { line, at, where }: SurvivedError,
   options: SurvivedErrorOptions,
-): RunFinding {
+): JudgedObservation {
   const { node, locate } = options;
   const origin = describeOrigin(locate(at));
   const kind = 'logged-failure';
   return {
     kind,
     node,
-    cause: signatures.stoppedAfterRuntimeError(classifyLogLine(line)),
+    signature: signatures.stoppedAfterRuntimeError(classifyLogLine(line)),
     summary: `${node} stopped serving after a runtime error ${where}: ${line}`,
     atNs: origin.latestNs,
     ...judge({ kind, node, lines: [line], manner: 'defect', ...origin }, options),
@@ -101,7 +106,7 @@ function createFinding(
 function createDoubt(
   { name, line, at, where, isMention }: SurvivedError,
   options: SurvivedErrorOptions,
-): RunFinding {
+): JudgedObservation {
   const { node, locate } = options;
   const origin = describeOrigin(locate(at));
   const kind = 'logged-failure';
@@ -110,7 +115,7 @@ function createDoubt(
     kind,
     node,
     // A mention has the signature that it would have if its node had gone down.
-    cause: isMention
+    signature: isMention
       ? signatures.loggedFailure(name, wording)
       : signatures.survivedRuntimeError(wording),
     summary: `${node} ${isMention ? 'stayed up, but mentioned a crash' : 'survived a runtime error'} ${where}: ${line}`,

@@ -8,7 +8,7 @@ import {
   runScript,
   createStore,
 } from '../testing/scripted-cluster.ts';
-import { classifyReason } from '../../diagnosis/failure-kind.ts';
+import { classifyMessage } from '../../diagnosis/failure-kind.ts';
 import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 
 const unclear = { phase: 'fail', reason: 'unclear', error: 'no field "value"' } as const;
@@ -113,7 +113,7 @@ it('the failed baselines of a simulated program state their delays, and are of o
   expect(reasons[1]).toContain(
     'delays up to 251 ms, 5.0 % loss, syncs up to 1 ms, stalls up to 50 ms',
   );
-  expect([...new Set(reasons.map(classifyReason))]).toEqual([
+  expect([...new Set(reasons.map(classifyMessage))]).toEqual([
     expect.stringMatching(/timeouts must exceed .* the right request/),
   ]);
 });

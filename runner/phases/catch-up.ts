@@ -64,7 +64,7 @@ function describeLag(lagging: readonly Lag[]): string {
   return lagging.map(({ description }) => description).join('; ');
 }
 
-const cause = signatures.replicaBehind;
+const signature = signatures.replicaBehind;
 const pollIntervalMs = 250;
 /**
  * Clients write again after this many polls (5 s). Sooner writes would hide a replica that cannot
@@ -135,12 +135,12 @@ export async function waitForAppliedTargets(
   });
   if (withoutFollower !== undefined) {
     const summary = `replicas had not caught up (${idleLag}), and ${withoutFollower.summary}`;
-    return { ...withoutFollower, cause, summary };
+    return { ...withoutFollower, signature, summary };
   }
   if (lag !== null) {
     const seconds = Math.round((longWait?.elapsedMs ?? 0) / 1000);
     const summary = `${seconds} s after all faults were healed, replicas had not caught up (${lag})`;
-    return { scope: 'node', cause, summary };
+    return { scope: 'node', signature, summary };
   }
   // A real replica may only have been slow.
   if (idleLag !== undefined && getNodeKind(test.plan) === 'program')
@@ -151,7 +151,7 @@ export async function waitForAppliedTargets(
 function observeIdleLag(lag: string): ObservedOutage {
   return {
     seen: { kind: 'outage', form: 'idle-lag' },
-    cause: signatures.idleReplicaBehind,
+    signature: signatures.idleReplicaBehind,
     summary: `a replica still lagged after the healed cluster had been idle for ${(pollsPerUpdate * pollIntervalMs) / 1000} s (${lag})`,
   };
 }

@@ -9,7 +9,7 @@ import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/histor
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import { isError } from '../../core/history/reason.ts';
-import { classifyReason } from '../../diagnosis/failure-kind.ts';
+import { classifyMessage } from '../../diagnosis/failure-kind.ts';
 
 /** A node that served clients in the main phase, and has only failed since the last fault. */
 export interface FailingNode {
@@ -161,7 +161,7 @@ function isErrorResponse(event: OpEvent): boolean {
 }
 
 function classifyError({ error = '' }: OpEvent): string {
-  return classifyReason(error);
+  return classifyMessage(error);
 }
 
 function hasTimedOut({ reason, timedOutNs }: OpEvent): boolean {

@@ -3,6 +3,7 @@
 import { type FaultSpan, decodeFaults } from '../../core/faults/fault-spans.ts';
 import { isExact } from '../../core/faults/planned-fault.ts';
 import type { PlannedFault, RunWarning } from '../../core/run/run.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import type { NumberedFault } from '../faults/loop-options.ts';
 import { listSteps } from '../faults/fault-sequence.ts';
 import { listFaultEvents } from '../../core/history/read-history.ts';
@@ -42,7 +43,7 @@ export function listDelayWarnings(run: ScheduledRun): RunWarning[] {
     ? 'the steps before it were slow'
     : 'it waited for other faults; give it "nodes" to inject it on time';
   const summary = `${nameFault(worst.planned)} began ${formatSeconds(worst.lateMs)} late, because ${why}`;
-  return [{ summary, log: [] }];
+  return [{ signature: signatures.lateFault, summary, log: [] }];
 }
 
 function listOutcomes({ plan, history }: ScheduledRun): Outcome[] {

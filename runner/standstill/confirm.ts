@@ -55,16 +55,16 @@ export async function confirmStandstill(
   await workers.awaitLateResponses(AbortSignal.abort());
   const seconds = Math.round(measureMs(found) / 1000);
   const { op = 'operation', node, sinceNs } = found;
-  const cause = node === undefined ? signatures.clusterStandstill : signatures.nodeStandstill;
+  const signature = node === undefined ? signatures.clusterStandstill : signatures.nodeStandstill;
   const symptom = node === undefined ? `no ${op} succeeded` : `${node} answered no request`;
-  const summary = `${cause}: from ${(sinceNs / 1e9).toFixed(1)} s on, ${symptom} for ${seconds} s`;
+  const summary = `${signature}: from ${(sinceNs / 1e9).toFixed(1)} s on, ${symptom} for ${seconds} s`;
   const startNs = test.clock.nowNs() - measureMs(found) * 1e6;
   const exchanges = listExchanges(recorder.history(), found, run.start.baselineSuccesses);
   const isWaitOver = kind === 'protocol' ? !earlyStop.signal.aborted : longWait?.isOver === true;
   const report = {
     scope: node === undefined ? 'cluster' : 'node',
     occasion: { form: 'standstill' },
-    cause,
+    signature,
     summary,
     isWaitOver,
   } as const;

@@ -142,7 +142,7 @@ export async function observeFailedSearch(
       wait: getNodeKind(test.plan) === 'real' ? 'inconclusive' : 'outlasted',
       gaps: incarnations.flatMap(({ gaps = [] }) => gaps),
     },
-    cause: signatures.clusterStandstill,
+    signature: signatures.clusterStandstill,
     summary: `${signatures.clusterStandstill}: while dtest looked for unused keys, no read succeeded for ${Math.round(durationMs / 1000)} s`,
   };
   const successes = reads.filter(({ outcome }) => outcome.phase === 'ok').map(describeSuccess);

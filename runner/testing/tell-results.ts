@@ -2,6 +2,7 @@
 import { inspect } from 'node:util';
 import type { History } from '../../core/history/history.ts';
 import type { Results } from '../../core/run/run.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
 import { listBugsAndDoubts } from '../../diagnosis/bugs/run-bugs.ts';
 import { findSymptom } from '../../diagnosis/evidence/symptom.ts';
 import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
@@ -29,7 +30,7 @@ export function tellResults(results: Results, history: History): string {
     ...(verdict.parts ?? []).map(({ checker, valid: own, summary }) =>
       formatLine('part', `${checker} is ${own}${summary === reason ? '' : `: ${summary}`}`),
     ),
-    ...findings.map(({ summary: _, ...finding }) => formatLine('finding', formatFields(finding))),
+    ...findings.map(formatFindingFields),
     ...warnings.map(({ summary }) => formatLine('warning', summary)),
     ...faults.map((effect) => formatLine('fault', formatFields(effect))),
     ...listExercised(results),
@@ -38,6 +39,12 @@ export function tellResults(results: Results, history: History): string {
     ...listDiagnosis(results),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** The witness shows the evidence. */
+function formatFindingFields(finding: RunFinding): string {
+  const { summary: _summary, headline: _headline, cause: _cause, evidence, ...fields } = finding;
+  return formatLine('finding', formatFields({ ...fields, evidence: evidence.kind }));
 }
 
 function listExercised({ exercised }: Results): string[] {
@@ -66,7 +73,7 @@ function listWitness(results: Results, history: History): string[] {
   const found = findCounterexample({ history, results });
   if (found === null) return [];
   const { operations, faults, summary: _, ...witness } = found.witness;
-  const { uncertain, suspects, ...symptom } = findSymptom(history, results.verdict)!;
+  const { uncertain, suspects, ...symptom } = findSymptom(history, results)!;
   return [
     formatLine('witness', formatFields(witness)),
     ...operations.map(({ index, node, label, phase, note }, at) => {

@@ -40,14 +40,16 @@ import {
   noNodeCrashed,
   workFinished,
 } from './shared-conditions.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { Finding } from '../../core/verdict/finding.ts';
 import {
   type JudgedVerdict,
+  completeFinding,
   listFindings,
   mergeFindings,
   reportMissingEvidence,
 } from '../findings/findings.ts';
 import { type Circumstances, isAtStandstill } from '../findings/observation.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import { attachEvidence } from '../../core/verdict/attach-evidence.ts';
 
 // A run is valid if it meets every condition below. docs/troubleshooting.md has a remedy
@@ -98,15 +100,13 @@ const baselinePassed: RunCondition = defineCheck(
   ({ execution }) => execution.baseline ?? null,
 );
 
-/** In order of precedence for the headline. */
+/** The first that is not established explains an unknown verdict. `diagnosis/` chooses among violations. */
 export const runConditions: readonly RunCondition[] = [
   defineCheck('invariants-hold', checkInvariants),
-  // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
   noNodeOfRunCrashed,
   defineCheck('services-ran', ({ execution, circumstances }) =>
     checkServiceExits(execution.serviceExits, circumstances),
   ),
-  // Two leaders or diverged replicas are the cause of what the clients saw.
   defineCheck('leader-reports-agree', ({ execution }) => execution.leaderReports ?? null),
   allowChance(defineCheck('history-is-correct', checkHistory), hasTooFewResults),
   // No client of a simulated protocol reports a loss.
@@ -168,18 +168,18 @@ function countsExceptionsAsCrashes(plan: Plan): boolean {
 
 interface RunDecision {
   readonly verdict: Verdict;
-  readonly findings: readonly RunFinding[];
+  readonly findings: readonly Finding[];
   /** The ID of the condition that provides the summary, unless the run is valid. */
   readonly decidedBy: string | undefined;
 }
 
-export function decideRun(facts: RunFacts): RunDecision {
-  const decision = applyConditions(facts);
+export function decideRun(facts: RunFacts, conditions = runConditions): RunDecision {
+  const decision = applyConditions(facts, conditions);
   const limited = applySimulatorLimits(facts, decision.findings);
   if (limited === null) return decision;
-  const { findings = [], ...part } = limited;
+  const { findings, ...part } = limited;
   const isHeadlineKept =
-    part.valid === 'invalid' && findings[0]?.cause === decision.findings[0]?.cause;
+    part.valid === 'invalid' && findings[0]?.signature === decision.findings[0]?.signature;
   if (isHeadlineKept) return { ...decision, findings };
   return {
     verdict: { checker: 'run', valid: part.valid, summary: part.summary, parts: [part] },
@@ -198,10 +198,10 @@ const checkedAfterRefusal = new Set([
   'logs-show-no-bug',
 ]);
 
-function applyConditions(facts: RunFacts): RunDecision {
+function applyConditions(facts: RunFacts, all: readonly RunCondition[]): RunDecision {
   // After a failed baseline the workload never starts, and only a crash can make the run invalid.
   const hasStarted = facts.execution.baseline?.valid !== 'unknown';
-  const conditions = (hasStarted ? runConditions : [noNodeOfRunCrashed, baselinePassed]).filter(
+  const conditions = (hasStarted ? all : [noNodeOfRunCrashed, baselinePassed]).filter(
     ({ id }) => !wasRefused(facts.execution) || checkedAfterRefusal.has(id),
   );
   const { valid, assessments, unmet } = decide(conditions, facts);
@@ -217,8 +217,7 @@ function applyConditions(facts: RunFacts): RunDecision {
   const findings = assessments.flatMap((each, at) => {
     if (each.status === 'not-established' && conditions[at]?.isMissedByChance?.(facts)) return [];
     return (
-      each.parts?.flatMap(listFindings) ??
-      (each.status === 'met' ? [] : reportMissingEvidence(each.reason))
+      each.parts?.flatMap(listFindings) ?? (each.status === 'met' ? [] : toMissingEvidence(each))
     );
   });
   return {
@@ -228,13 +227,17 @@ function applyConditions(facts: RunFacts): RunDecision {
   };
 }
 
+function toMissingEvidence({ id, reason }: Decision['unmet'][number]): Finding {
+  return completeFinding('vacuity', reportMissingEvidence(signatures.unmetCondition(id), reason));
+}
+
 /** The findings are saved in a list of their own. A part named `crashes` always means a failure. */
 function toSavedPart({ findings, ...part }: JudgedVerdict): Verdict | [] {
   return part.valid === 'valid' && findings?.[0]?.kind === 'crash' ? [] : part;
 }
 
 /** A failure cuts a run short, and the evidence that is then missing is no further finding. */
-function omitConsequences(findings: readonly RunFinding[]): readonly RunFinding[] {
+function omitConsequences(findings: readonly Finding[]): readonly Finding[] {
   const seen = findings.filter(({ kind }) => kind !== 'incomplete-check');
   const hasFailed = seen.some(
     ({ kind, status }) => status === 'violation' || (kind === 'outage' && status === 'doubt'),

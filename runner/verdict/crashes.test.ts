@@ -213,18 +213,18 @@ describe('the verdict on crashes', () => {
   });
 
   it.each<[string, Partial<NodeExit>, object]>([
-    ['last words', { log: 'log is short' }, { cause: 'a node crashed: log is short' }],
-    ['no words', {}, { cause: 'a node crashed: exited with code 1', isUnnamed: true }],
+    ['last words', { log: 'log is short' }, { signature: 'a node crashed: log is short' }],
+    ['no words', {}, { signature: 'a node crashed: exited with code 1', isUnnamed: true }],
     [
       'a signal after any line',
       { code: null, signal: 'SIGKILL', log: 'served' },
-      { cause: 'a node crashed: was terminated by SIGKILL', isUnnamed: true },
+      { signature: 'a node crashed: was terminated by SIGKILL', isUnnamed: true },
     ],
     [
       'a memory fault without a stack',
       { code: signals.segfault, log: 'served' },
       {
-        cause: 'a node crashed: exited with code 139 (SIGSEGV)',
+        signature: 'a node crashed: exited with code 139 (SIGSEGV)',
         isUnnamed: true,
         unreadSignal: 'a segmentation fault',
       },
@@ -232,26 +232,26 @@ describe('the verdict on crashes', () => {
     [
       'a memory fault with its stack',
       { code: signals.segfault, log: 'served', stack },
-      { cause: 'a segmentation fault in apply' },
+      { signature: 'a segmentation fault in apply' },
     ],
     [
       'a failed assertion with its stack',
       { code: signals.abort, log: "Assertion `x' failed.", stack },
-      { cause: "a node crashed: Assertion `x' failed." },
+      { signature: "a node crashed: Assertion `x' failed." },
     ],
     [
       'an error before an abort',
       { code: signals.abort, log: 'fatal error: log is short', stack },
-      { cause: 'a node crashed: fatal error: log is short' },
+      { signature: 'a node crashed: fatal error: log is short' },
     ],
     [
       'a panic that ends in a signal',
       { code: null, signal: 'SIGABRT', log: formatPanic('log is short') },
-      { cause: 'a node crashed in main.apply: panic: log is short' },
+      { signature: 'a node crashed in main.apply: panic: log is short' },
     ],
   ])('has a signature for %s', (_, exit, expected) => {
-    const { cause, isUnnamed, unreadSignal } = checkCrashes([blame(exit)])!.findings![0]!;
-    expect({ cause, isUnnamed, unreadSignal }).toEqual(expected);
+    const { signature, isUnnamed, unreadSignal } = checkCrashes([blame(exit)])!.findings![0]!;
+    expect({ signature, isUnnamed, unreadSignal }).toEqual(expected);
   });
 });
 

@@ -1,10 +1,11 @@
+import type { Evidence } from '../../core/verdict/evidence.ts';
 import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { History } from '../../core/history/history.ts';
 import type { NodeExit } from '../../core/cluster/incarnation.ts';
 import { findFirstError } from '../../core/cluster/log-summary.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { StackFrame } from '../../core/simulation/stacks.ts';
-import type { Judgment, RunFinding } from '../../core/verdict/finding.ts';
+import type { Judgment, JudgedObservation } from '../../core/verdict/finding.ts';
 import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import { signalDescriptions, signatures } from '../../core/verdict/signatures.ts';
 import { type FaultWindow, covers } from '../faults/fault-windows.ts';
@@ -45,13 +46,13 @@ export interface Crash {
   readonly code: number | null;
   readonly signal: string | null;
   /** The uncaught exception, the error that preceded the end, or else the last line of the log. */
-  readonly cause: string;
+  readonly lastMessage: string;
   readonly log: readonly string[];
   /** The stack of the thread that crashed, if the simulator could read it. */
   readonly stack?: readonly StackFrame[];
   /** The report with which a detector has ended it. */
   readonly detected?: DetectorReport;
-  /** See `RunFinding`. */
+  /** See `Finding`. */
   readonly hasLostData?: true;
   /** The process did not start although all faults had been healed. */
   readonly failedAfterHealing?: true;
@@ -116,13 +117,21 @@ function observeOwnEnding(
   const isOrderly = ending.wasStopping === true && !isHardwareFault(exit) && !isAbort(exit);
   const exception = isOrderly ? undefined : findFatalException(exit.log, own);
   const lastLine = own.at(-1) ?? '';
-  const cause =
+  const lastMessage =
     exception?.message ?? findFatalError(exit.log, respondedNs === undefined) ?? lastLine;
   // An earlier error of a running process names the crash, but stays a finding of its own.
-  const ownLine = respondedNs === undefined ? cause : lastLine;
+  const ownLine = respondedNs === undefined ? lastMessage : lastLine;
   const report = exception === undefined ? [ownLine] : listReportLines(exception, own);
   const log = exception?.lines ?? lines.slice(-maxExcerptLines);
-  const crash = { node, ...ending, code, signal, cause, log, ...(stack.length > 0 && { stack }) };
+  const crash = {
+    node,
+    ...ending,
+    code,
+    signal,
+    lastMessage,
+    log,
+    ...(stack.length > 0 && { stack }),
+  };
   const diskError = findDiskError(exit.log, exception, own);
   const isExplained = diskError.namesDiskError || diskError.followsDiskError;
   const manner = isOrderly ? 'exit' : classifyEnd(exit, { exception, report, isExplained });
@@ -134,7 +143,7 @@ function observeOwnEnding(
     latestNs: ending.atNs,
     code,
     signal,
-    lines: [cause, ...log],
+    lines: [lastMessage, ...log],
     manner,
     ...diskError,
     wasStopping: ending.wasStopping,
@@ -161,9 +170,9 @@ function observeDetectedEnding(
   const lines = splitLog(text);
   const detected = findFatalReport(lines, code);
   if (detected === undefined) return undefined;
-  const cause = lines[detected.at] ?? '';
+  const lastMessage = lines[detected.at] ?? '';
   // The stacks are in `detected`.
-  const log = [cause];
+  const log = [lastMessage];
   const { atNs, wasStopping, isChild } = ending;
   const seen: ProcessFailure = {
     kind: 'crash',
@@ -179,7 +188,7 @@ function observeDetectedEnding(
     startNs,
     gaps,
   };
-  return { node, ...ending, code, signal, cause, log, detected, seen, report: log };
+  return { node, ...ending, code, signal, lastMessage, log, detected, seen, report: log };
 }
 
 /** Says where the end of a log names an error of the disk. */
@@ -267,26 +276,26 @@ export interface LoggedCrashOptions {
 export function findLoggedCrashes(options: LoggedCrashOptions): ObservedCrash[] {
   const { node, log, exits, wentDown, locate } = options;
   const atStartup = [...options.atStartup];
-  const unmatched = exits.map(({ cause }) => cause);
+  const unmatched = exits.map(({ lastMessage }) => lastMessage);
   const remove = (messages: string[], message: string): boolean => {
     const at = messages.indexOf(message);
     return at >= 0 && messages.splice(at, 1).length > 0;
   };
   return findUncaughtExceptions(log).flatMap((exception): ObservedCrash | [] => {
-    const { message: cause, lines, isConclusive, isRuntimeError } = exception;
-    if (remove(atStartup, cause) || remove(unmatched, cause)) return [];
+    const { message: lastMessage, lines, isConclusive, isRuntimeError } = exception;
+    if (remove(atStartup, lastMessage) || remove(unmatched, lastMessage)) return [];
     if (!isConclusive && !wentDown) return [];
     const seen: ProcessFailure = {
       kind: 'crash',
       node,
       ...describeOrigin(locate(exception.at)),
-      lines: [cause, ...lines],
+      lines: [lastMessage, ...lines],
       manner: isRuntimeError ? 'defect' : 'abort',
       namesDiskError: exception.namesDiskError,
-      startObstacle: addressInUse.test(cause) ? portInUse : undefined,
+      startObstacle: addressInUse.test(lastMessage) ? portInUse : undefined,
     };
     const report = omitOtherDefects(lines, seen);
-    return { node, atNs: null, code: null, signal: null, cause, log: lines, seen, report };
+    return { node, atNs: null, code: null, signal: null, lastMessage, log: lines, seen, report };
   });
 }
 
@@ -339,14 +348,14 @@ const portInUse = 'its port was in use';
 const addressInUse = /EADDRINUSE|address already in use/i;
 
 /** Whether a start failed because another process, or a connection in TIME_WAIT, held a port. */
-function failedToBind({ cause, log }: Crash, incarnation: IncarnationSpan): boolean {
+function failedToBind({ lastMessage, log }: Crash, incarnation: IncarnationSpan): boolean {
   if (incarnation.respondedNs === undefined)
-    return addressInUse.test([cause, ...log.slice(-5)].join());
+    return addressInUse.test([lastMessage, ...log.slice(-5)].join());
   // After a restart, a node may respond on one port just before it fails to open another.
   return (
     incarnation.startNs > 0 &&
     !hasStarted(incarnation) &&
-    addressInUse.test([cause, log.at(-1)].join())
+    addressInUse.test([lastMessage, log.at(-1)].join())
   );
 }
 
@@ -360,29 +369,42 @@ export function checkCrashes(crashes: readonly JudgedCrash[]): JudgedVerdict | n
   const getTime = ({ seen }: JudgedCrash): number =>
     Math.min(seen.latestNs, Number.MAX_SAFE_INTEGER);
   const all = crashes.toSorted((one, other) => getTime(one) - getTime(other));
-  const findings = all.map(toFinding);
   const violations = all.filter(isViolation);
-  const [first] = violations;
-  if (first === undefined) return summarizeFindings('crashes', findings);
-  const { node, atNs } = first;
-  const verdict = summarizeFindings('crashes', findings, {
-    kind: 'crashes',
-    crashes: violations
-      .slice(0, maxReportedCrashes)
-      .map(({ judgment, seen: _seen, report: _report, detected: _detected, stack, ...crash }) => ({
-        ...crash,
-        ...(stack && { stack }),
-        summary: describeEnd({ ...crash, ...(stack && { stack }) }, judgment),
-      })),
-    site: { anomaly: 'node crash', node, atNs: atNs ?? undefined },
+  const findings = all.map((crash) => {
+    const finding = toFinding(crash);
+    const at = violations.indexOf(crash);
+    return at < 0
+      ? finding
+      : { ...finding, ...describeViolation(finding, crash, violations.slice(at)) };
   });
-  const total = violations.length > 1 ? ` (crashes: ${violations.length})` : '';
-  return verdict && { ...verdict, summary: `node crash: ${verdict.summary}${total}` };
+  return summarizeFindings('crashes', findings);
 }
 
-function toFinding({ judgment, seen, ...crash }: JudgedCrash): RunFinding {
-  const { node, cause, log, stack, detected } = crash;
-  const reason = detected === undefined ? cause : describeReport(detected);
+/** `crashes` begins with this one, and has those that followed it. */
+function describeViolation(
+  { summary }: JudgedObservation,
+  { node, atNs }: JudgedCrash,
+  crashes: readonly JudgedCrash[],
+): { readonly headline: string; readonly evidence: Evidence } {
+  const total = crashes.length > 1 ? ` (crashes: ${crashes.length})` : '';
+  return {
+    headline: `node crash: ${summary}${total}`,
+    evidence: {
+      kind: 'crashes',
+      crashes: crashes
+        .slice(0, maxReportedCrashes)
+        .map(({ judgment, seen: _seen, report: _report, detected: _detected, ...crash }) => ({
+          ...crash,
+          summary: describeEnd(crash, judgment),
+        })),
+      site: { anomaly: 'node crash', node, atNs: atNs ?? undefined },
+    },
+  };
+}
+
+function toFinding({ judgment, seen, ...crash }: JudgedCrash): JudgedObservation {
+  const { node, lastMessage, log, stack, detected } = crash;
+  const reason = detected === undefined ? lastMessage : describeReport(detected);
   return {
     kind: 'crash',
     node,
@@ -396,31 +418,32 @@ function toFinding({ judgment, seen, ...crash }: JudgedCrash): RunFinding {
   };
 }
 
-type CrashSignature = Pick<RunFinding, 'cause' | 'isUnnamed' | 'unreadSignal'>;
+type CrashSignature = Pick<JudgedObservation, 'signature' | 'isUnnamed' | 'unreadSignal'>;
 
 /** Returns what is the same for all crashes with one cause. */
 function classifyCrash(crash: Crash): CrashSignature {
-  const { cause, log, stack = [] } = crash;
+  const { lastMessage, log, stack = [] } = crash;
   const hasException = findUncaughtExceptions(log.join('\n')).length > 0;
   const hasMessage =
     hasException ||
-    (isAbort(crash) && (reportsFailedAssertion(cause) || findFirstError([cause]) !== undefined));
+    (isAbort(crash) &&
+      (reportsFailedAssertion(lastMessage) || findFirstError([lastMessage]) !== undefined));
   const signal = hasMessage ? undefined : signalDescriptions[findSignal(crash) ?? ''];
   const place = findThrowingFunction(log);
   // The last line before a signal is whatever the node happened to log.
   const hasLastWords = crash.signal === null && !isHardwareFault(crash);
-  const isAnnounced = (hasLastWords || hasException) && cause !== '';
-  const reason = isAnnounced ? classifyLogLine(cause) : describeCrashKind(crash);
+  const isAnnounced = (hasLastWords || hasException) && lastMessage !== '';
+  const reason = isAnnounced ? classifyLogLine(lastMessage) : describeCrashKind(crash);
   const byLog = signatures.crash(reason, place);
   const crashing = findCrashingFunction(stack);
   if (signal === undefined || crashing === undefined) {
     return {
-      cause: byLog,
+      signature: byLog,
       ...(!isAnnounced && place === undefined && { isUnnamed: true }),
       ...(signal !== undefined && stack.length === 0 && { unreadSignal: signal }),
     };
   }
-  return { cause: signatures.fatalSignal(signal, crashing) };
+  return { signature: signatures.fatalSignal(signal, crashing) };
 }
 
 /** Says how a node ended, as in `exited with code 1`. */

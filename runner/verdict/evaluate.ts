@@ -1,11 +1,11 @@
 import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import type { Plan, Results, RunStats, RunWarning } from '../../core/run/run.ts';
+import type { Plan, Results, Run, RunStats, RunWarning } from '../../core/run/run.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import type { Settling } from '../phases/settle.ts';
 import { listDelayWarnings } from '../schedule/deviations.ts';
 import { getVisibilityOptions, listProgressTimes } from '../clients/visible-updates.ts';
-import { decideRun } from './conditions.ts';
+import { decideRun, type runConditions } from './conditions.ts';
 import type { Execution } from '../execution.ts';
 import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/verdict/exit-codes.ts';
@@ -16,10 +16,12 @@ import { computeRunStats, findEndOfRequests } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { type AssessmentOptions, type FaultAssessment, assessFaults } from './fault-effects.ts';
 import { findAnomalyBeforeGap } from './simulator-limits.ts';
-import { describeDivergence } from './divergence.ts';
+import { formatHeadline } from './headline.ts';
+import { findRunExposure, toRecords } from './records.ts';
+import { diagnose } from '../../diagnosis/diagnose.ts';
 import type { NodeLog } from '../../checkers/log-patterns.ts';
-import { type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
 import { createTraits } from '../../core/system/defaults.ts';
+import { type Finding, formatFinding, toRunFinding } from '../../core/verdict/finding.ts';
 import { listFaultWindows } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
 import { warnOfIgnoredFields } from '../leader-reports/ignored-fields.ts';
@@ -31,6 +33,12 @@ export interface EvaluationContext
   /** Default: a system that declares nothing. */
   readonly system?: Circumstances['system'];
   readonly logs?: Iterable<NodeLog>;
+  /** Whether they come from the run's directory. Default: false. */
+  readonly areLogsSaved?: boolean;
+  /** The facts of a saved run, which name the bug that a replay follows. */
+  readonly savedFacts?: Run['facts'] | undefined;
+  /** Default: `runConditions`. */
+  readonly conditions?: typeof runConditions;
 }
 
 /**
@@ -45,6 +53,9 @@ export async function evaluateRun(
     nemeses,
     system = { traits: createTraits() },
     logs = [],
+    areLogsSaved = false,
+    savedFacts,
+    conditions,
     unsupported = [],
     asked = [],
     hasNoLeader,
@@ -64,9 +75,10 @@ export async function evaluateRun(
       ? await findAnomalyBeforeGap(execution, checker, context)
       : undefined;
   const circumstances = { plan, system, nemeses, windows: listFaultWindows(history) };
+  const allLogs = Array.from(logs, (log) => ({ ...log, lines: [...log.lines] }));
   // If the nodes' state is visible, invariants replace the search of their logs.
   const { verdicts: logVerdicts, warnings: logWarnings } = await analyzeLogs(
-    getNodeKind(plan) === 'protocol' ? [] : [...logs],
+    getNodeKind(plan) === 'protocol' ? [] : allLogs,
     { ...execution, ...circumstances },
   );
 
@@ -81,27 +93,25 @@ export async function evaluateRun(
     workload,
   });
   const facts = { plan, nemeses, execution, stats, faults, reads, historyVerdict, logVerdicts };
-  const {
-    verdict,
-    findings,
-    decidedBy = 'history-is-correct',
-  } = decideRun({ ...facts, circumstances, anomalyNs, obligations: exercised.obligations });
+  const decision = decideRun(
+    { ...facts, circumstances, anomalyNs, obligations: exercised.obligations },
+    conditions,
+  );
+  const saved = savedFacts && { facts: savedFacts };
+  const records = { ...toRecords(plan, execution, nemeses), ...saved };
+  const diagnosis = diagnose({ ...records, results: { ...decision, stats, exercised } });
+  const findings = diagnosis.findings.map(toRunFinding);
+  const verdict = quoteFinding(decision.verdict, findings[0]);
+  const isHistoryUndecided = decision.decidedBy === 'history-is-correct';
+  const headlineFacts = { ...diagnosis, verdict, historyVerdict, isHistoryUndecided, execution };
+  const mayShowBug = findings.some(({ status }) => status !== 'excused');
   const thresholds = plan.thresholds.map((text) => checkThreshold(parseThreshold(text), stats));
   const areThresholdsMet = thresholds.every(({ met }) => met);
-  const warnings = [
-    ...findings.flatMap(toWarning),
-    ...logWarnings,
-    ...listWarnings(plan, execution, verdict),
-  ];
+  const runWarnings = listWarnings(plan, execution, verdict);
+  const warnings = [...findings.flatMap(toWarning), ...logWarnings, ...runWarnings];
   return {
     valid: verdict.valid,
-    reason: addSettling(
-      verdict.valid === 'valid'
-        ? describeValidRun(historyVerdict, execution)
-        : describeProblem(verdict, execution, decidedBy),
-      historyVerdict,
-      decidedBy === 'history-is-correct' ? execution.settling : undefined,
-    ),
+    reason: formatHeadline(headlineFacts),
     verdict,
     faults,
     exercised,
@@ -110,7 +120,17 @@ export async function evaluateRun(
     stats,
     thresholds,
     exitCode: exitCodeOf(verdict.valid, areThresholdsMet),
+    ...(diagnosis.causes && { causes: diagnosis.causes }),
+    ...(mayShowBug && {
+      exposure: findRunExposure(records, execution, { logs: allLogs, areLogsSaved }),
+    }),
   };
+}
+
+/** The summary of an invalid verdict is about the first finding, wherever its part is. */
+function quoteFinding(verdict: Verdict, leading: Finding | undefined): Verdict {
+  if (verdict.valid !== 'invalid' || leading?.status !== 'violation') return verdict;
+  return { ...verdict, summary: leading.headline ?? leading.summary };
 }
 
 function assessPlannedFaults(
@@ -144,17 +164,19 @@ function listWarnings(
   // Any other verdict has it in its reason.
   const earlyEnd = valid === 'invalid' ? outOfMemory : undefined;
   return [
-    ...(earlyEnd === undefined ? [] : [{ summary: earlyEnd, log: [] }]),
+    ...(earlyEnd === undefined
+      ? []
+      : [{ signature: signatures.outOfMemory, summary: earlyEnd, log: [] }]),
     ...warnOfIgnoredFields(statusSamples),
     ...listDelayWarnings({ plan, history }),
-    ...logEnds.map((summary) => ({ summary, log: [] })),
+    ...logEnds.map((summary) => ({ signature: signatures.logEnd, summary, log: [] })),
   ];
 }
 
 /** Programs that read `warnings` expect the excused findings there. */
-function toWarning(finding: RunFinding): RunWarning | [] {
+function toWarning(finding: Finding): RunWarning | [] {
   if (finding.status !== 'excused') return [];
-  return { summary: formatFinding(finding), log: finding.log ?? [] };
+  return { signature: finding.signature, summary: formatFinding(finding), log: finding.log ?? [] };
 }
 
 function computeStats(
@@ -181,47 +203,4 @@ function computeStats(
     ...(shares === undefined ? {} : { shares }),
     ...(inDoubt === undefined ? {} : { inDoubt }),
   };
-}
-
-/** A reader of this one line must not miss that the run has ended early. */
-function describeValidRun({ summary }: Verdict, { cutShort, outOfMemory }: Execution): string {
-  return [summary, outOfMemory ?? [], cutShort ?? []].flat().join('; ');
-}
-
-function describeProblem(
-  { valid, summary }: Verdict,
-  execution: Execution,
-  decidedBy: string,
-): string {
-  const { outside, history, outOfMemory } = execution;
-  const divergence =
-    valid === 'invalid' && decidedBy === 'history-is-correct' ? describeDivergence(history) : null;
-  // A violation stands however long the run was, but a lack of evidence may be due to its early end.
-  const addition = valid === 'unknown' ? (outOfMemory ?? null) : divergence;
-  const problem = addition === null ? summary : `${summary}; ${addition}`;
-  return mentionOutside(problem, outside);
-}
-
-/** Says first if the run has had faults that the system does not claim to survive. */
-export function mentionOutside(problem: string, outside: Execution['outside']): string {
-  return outside.length === 0 ? problem : `outside assumptions (${outside.join(', ')}): ${problem}`;
-}
-
-/** Adds how the wait for convergence ended to the reason for a run's verdict. */
-function addSettling(reason: string, history: Verdict, settling?: Settling): string {
-  if (settling === undefined) return reason;
-  const { outcome, afterMs, polls, isStrict } = settling;
-  if (isStrict === true && outcome === 'timed-out') return reason;
-  if (outcome === 'abandoned' || (outcome === 'converged') !== (history.valid === 'valid')) {
-    return reason;
-  }
-  const after = `${(afterMs / 1000).toFixed(afterMs < 1000 ? 2 : 1)} s after the workload ended`;
-  switch (outcome) {
-    case 'converged':
-      return `${reason}; converged ${polls === 1 ? 'at once' : after}`;
-    case 'timed-out':
-      return `${reason}; still so at the deadline (--settle)`;
-    case 'interrupted':
-      return `${reason}; the wait for convergence was interrupted ${after}`;
-  }
 }

@@ -1,4 +1,4 @@
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { JudgedObservation } from '../../core/verdict/finding.ts';
 import type { Execution } from '../execution.ts';
 import { type JudgedVerdict, summarizeFindings } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
@@ -12,16 +12,14 @@ export function checkExceptions(
   { thrown = [], originNs = 0 }: Pick<Execution, 'thrown' | 'originNs'>,
   circumstances: Circumstances,
 ): JudgedVerdict | null {
-  const findings = thrown.map(({ node, stack, clockNs = Infinity }): RunFinding => ({
+  const findings = thrown.map(({ node, stack, input, clockNs = Infinity }): JudgedObservation => ({
     kind: 'crash',
     node,
-    cause: classifyException(stack),
+    signature: classifyException(stack),
     summary: `${node} threw ${stack.split('\n')[0] ?? ''}`,
     ...(Number.isFinite(clockNs) && { atNs: Math.max(0, clockNs - originNs) }),
+    evidence: { kind: 'exceptions', thrown: [{ node, stack, input }] },
     ...judge({ kind: 'exception', atNs: clockNs - originNs }, circumstances),
   }));
-  return summarizeFindings(exceptionsChecker, findings, {
-    kind: 'exceptions',
-    thrown: thrown.map(({ node, stack, input }) => ({ node, stack, input })),
-  });
+  return summarizeFindings(exceptionsChecker, findings);
 }

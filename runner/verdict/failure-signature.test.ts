@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import type { JsonObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { getFailureSignature } from '../../diagnosis/failure-kind.ts';
+import { getFailureSignature } from '../../diagnosis/findings.ts';
+import { restoreEvidence } from '../../commands/shared/readers/derive-evidence.ts';
 
 const verdict = (checker: string, summary: string, details: JsonObject = {}): Verdict => {
-  const part: Verdict = { checker, valid: 'invalid', summary, details };
+  const part = restoreEvidence({ checker, valid: 'invalid', summary, details });
   return { checker: 'run', valid: 'invalid', summary, parts: [part] };
 };
 const failure = (op: string, summary: string): JsonObject => ({

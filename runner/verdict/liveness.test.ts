@@ -135,7 +135,7 @@ describe('an outage', () => {
       wait: 'outlasted',
     } as const;
     const outages = [
-      { seen: { ...seen, isDeadlock }, cause: 'down', summary: 'no read succeeded' },
+      { seen: { ...seen, isDeadlock }, signature: 'down', summary: 'no read succeeded' },
     ];
     return evaluate(events, { outages }, { mode: 'safety', hasOpaqueNodes: true });
   };
@@ -234,6 +234,6 @@ it('an outage for which dtest did not wait is missing evidence, and no violation
     scope: 'cluster',
     wait: 'cut-short',
   } as const;
-  const verdict = evaluate([], { outages: [{ seen, cause: 'down', summary: 'down' }] });
+  const verdict = evaluate([], { outages: [{ seen, signature: 'down', summary: 'down' }] });
   expect(verdict?.findings).toMatchObject([{ kind: 'incomplete-check', status: 'doubt' }]);
 });

@@ -20,8 +20,7 @@ import {
   type ObservedOutage,
   isAtStandstill,
 } from '../findings/observation.ts';
-import { classifyReason } from '../../diagnosis/failure-kind.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { JudgedObservation } from '../../core/verdict/finding.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 
 /**
@@ -40,7 +39,7 @@ export function checkLiveness(
       : [];
   const wrong = mustProgress ? listProgressFailures(plan, execution, periods) : [];
   const observed = execution.outages ?? [];
-  const judgeAll = (outages: readonly ObservedOutage[]): RunFinding[] =>
+  const judgeAll = (outages: readonly ObservedOutage[]): JudgedObservation[] =>
     outages.map((outage) => judgeOutage(outage, execution.history, circumstances));
   const own = judgeAll(observed);
   // The recovery check of a program knows whether the outage lasted, which the phases do not say.
@@ -48,7 +47,7 @@ export function checkLiveness(
     getNodeKind(plan) !== 'protocol' && own.some(({ status }) => status !== 'excused');
   const findings = isDecided ? own : [...judgeAll(wrong.slice(0, 1).map(observeFailure)), ...own];
   const details = wrong.length > 0 ? { wrong: wrong.map(({ summary }) => summary) } : {};
-  const judged = summarizeFindings('liveness', findings, { kind: 'statement' }, details);
+  const judged = summarizeFindings('liveness', findings, details);
   // `every-phase-finished` reports an unfinished healing.
   if (!mustProgress || execution.phases.healing.status !== 'passed') return judged;
   if (judged !== null && judged.valid !== 'valid') return judged;
@@ -70,21 +69,23 @@ function judgeOutage(
   outage: ObservedOutage,
   history: History,
   circumstances: Circumstances,
-): RunFinding {
+): JudgedObservation {
   const { seen, ...described } = outage;
   const clientError = findLastingClientError(outage, history);
   if (clientError !== undefined)
     return reportMissingEvidence(
+      signatures.wrongClient,
       `operations kept failing because ${clientError}; correct the client`,
     );
   if ('wait' in seen && seen.wait === 'cut-short')
     return reportMissingEvidence(
+      signatures.shortWait,
       `${described.summary}; after a violation, dtest did not wait longer`,
     );
   return { kind: 'outage', ...described, ...judge(seen, circumstances) };
 }
 
-type ProgressFailure = Pick<ObservedOutage, 'cause' | 'summary'>;
+type ProgressFailure = Pick<ObservedOutage, 'signature' | 'summary'>;
 
 function observeFailure(failure: ProgressFailure): ObservedOutage {
   const seen = {
@@ -96,10 +97,9 @@ function observeFailure(failure: ProgressFailure): ObservedOutage {
   return { seen, ...failure };
 }
 
-/** A phase states only a reason, which may quote the errors of the system. */
 function listPhaseFailure(outcome: PhaseOutcome): ProgressFailure[] {
   return listFailure(outcome).map((summary) => ({
-    cause: `liveness: ${classifyReason(summary)}`,
+    signature: signatures.protocolNotHealed,
     summary,
   }));
 }
@@ -139,7 +139,7 @@ function findNoFinalSuccess({ history, mainEndNs, cutShort }: Execution): Progre
   }
   if (asked === 0) return null;
   const summary = `none of ${asked} operations succeeded after all faults were healed`;
-  return { cause: signatures.noFinalSuccess, summary };
+  return { signature: signatures.noFinalSuccess, summary };
 }
 
 /** A period of the main phase in which the active faults do not change. */
@@ -227,7 +227,7 @@ function findPauses(
     const gapNs = timeNs - sinceNs;
     if (gapNs > limitNs) {
       const summary = `from ${formatSeconds(sinceNs)} on, no operation succeeded for ${formatSeconds(gapNs)}, although a majority was healthy (${faults.join('; ')})`;
-      return [{ cause: signatures.pause, summary }];
+      return [{ signature: signatures.pause, summary }];
     }
     sinceNs = timeNs;
   }
@@ -253,7 +253,7 @@ function findStalledNodes(
   const most = Math.max(maxUnanswered.count, maxUnanswered.share * late.length);
   if (!owesAnswers || unanswered <= most) return [];
   const summary = `from ${formatSeconds(noticedNs)} on, running nodes left ${unanswered} of ${late.length} operations without an answer, long after other nodes had stopped (${faults.join('; ')})`;
-  return [{ cause: signatures.unansweredOperations, summary }];
+  return [{ signature: signatures.unansweredOperations, summary }];
 }
 
 /** More leaders than this cannot be explained by one change of faults. */
@@ -269,7 +269,7 @@ function findLeaderChurn({ fromNs, toNs, faults, statusSamples }: Period): Progr
   }
   if (terms.size <= maxLeaders) return [];
   const summary = `from ${formatSeconds(fromNs)} on, the leader changed ${terms.size - 1} times in ${formatSeconds(toNs - fromNs)}, although a majority was healthy (${faults.join('; ')})`;
-  return [{ cause: signatures.leaderChurn, summary }];
+  return [{ signature: signatures.leaderChurn, summary }];
 }
 
 function formatSeconds(timeNs: number): string {

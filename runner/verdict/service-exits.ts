@@ -1,7 +1,7 @@
 // The exits of the services that are not nodes.
 import { summarizeLog } from '../../core/cluster/log-summary.ts';
 import { type Service, type ServiceExit, describeServiceExit } from '../../core/cluster/service.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { JudgedObservation } from '../../core/verdict/finding.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 import { type JudgedVerdict, summarizeFindings } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
@@ -54,12 +54,12 @@ export function checkServiceExits(
 ): JudgedVerdict | null {
   const findings = exits
     .filter((exit) => (exit.code === 0 ? isLateJob(exit) : exit.atNs > 0 || !exit.hasRestarted))
-    .map((exit): RunFinding => {
+    .map((exit): JudgedObservation => {
       const { service, code, atNs, isOptional, log } = exit;
       const when = atNs > 0 ? `at ${(atNs / 1e9).toFixed(3)} s` : 'before the test began';
       return {
         kind: 'crash',
-        cause: signatures.serviceExit(service, String(code)),
+        signature: signatures.serviceExit(service, String(code)),
         summary: `${describeServiceExit(exit)} ${when}`,
         atNs,
         log,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { historyOf } from '../../core/history/history.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
-import type { Judgment, RunFinding } from '../../core/verdict/finding.ts';
+import type { Finding, Judgment } from '../../core/verdict/finding.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
 import { reportMissingEvidence } from '../findings/findings.ts';
 import { observeExit } from '../testing/crashes.ts';
@@ -9,10 +9,12 @@ import { emptyExecution } from '../testing/finished-run.ts';
 import type { JudgedCrash } from './crashes.ts';
 import { applySimulatorLimits, findAnomalyBeforeGap } from './simulator-limits.ts';
 
-const crash: RunFinding = {
+const crash: Finding = {
   kind: 'crash',
   node: 'n2',
-  cause: 'a node crashed',
+  signature: 'a node crashed',
+  checker: 'crashes',
+  evidence: { kind: 'statement' },
   summary: 'n2 exited with code 1',
   status: 'violation',
 };
@@ -91,10 +93,10 @@ it.each<[string, number | undefined, anomalyNs: number, isIrrevocable: boolean |
 it('a refusal replaces the missing evidence that it has caused, but no violation', () => {
   const execution = { ...emptyExecution, facts: { simulatorRefusal: 'no raw sockets' } };
   const limited = applySimulatorLimits({ execution, historyVerdict: validHistory }, [
-    reportMissingEvidence('no reads'),
+    { ...crash, ...reportMissingEvidence('no reads', 'no reads') },
     crash,
   ]);
-  expect(limited?.findings?.map(({ summary }) => summary)).toEqual([
+  expect(limited?.findings.map(({ summary }) => summary)).toEqual([
     crash.summary,
     'no raw sockets',
   ]);

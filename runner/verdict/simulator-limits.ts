@@ -2,23 +2,24 @@
 import type { History } from '../../core/history/history.ts';
 import { filterHistory, listKeyGroups } from '../../core/history/read-history.ts';
 import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
-import { type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
+import { type Finding, formatFinding } from '../../core/verdict/finding.ts';
 import {
   getSimulatorLimits,
   nameSome,
   refusalSignal,
 } from '../../core/simulation/simulator-limits.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Execution } from '../execution.ts';
 import {
-  type JudgedVerdict,
+  completeFinding,
   reportMissingEvidence,
   sortByStatus,
   summarizeFindings,
 } from '../findings/findings.ts';
 import { judge, listNewGaps } from '../findings/judge.ts';
 import type { JudgedCrash } from './crashes.ts';
-import { getFailureSignature } from '../../diagnosis/failure-kind.ts';
+import { getFailureSignature } from '../../diagnosis/findings.ts';
 
 export function wasRefused({ facts }: Execution): boolean {
   return getSimulatorLimits(facts).simulatorRefusal !== undefined;
@@ -70,8 +71,8 @@ interface LimitedRun {
 /** Adds what the simulator's gaps and its refusal mean for a whole run. Returns null if nothing changes. */
 export function applySimulatorLimits(
   run: LimitedRun,
-  findings: readonly RunFinding[],
-): JudgedVerdict | null {
+  findings: readonly Finding[],
+): (Verdict & { readonly findings: readonly Finding[] }) | null {
   const { simulatorRefusal } = getSimulatorLimits(run.execution.facts);
   const judged = findings.map((finding) =>
     nameGapsOfStart(judgeOrder(finding, run), run.execution),
@@ -81,27 +82,31 @@ export function applySimulatorLimits(
     if (judged.every((each) => before.has(formatFinding(each)))) return null;
     // The crash comes first, since it may explain the other doubts.
     const crashesFirst = new Set([...judged.filter(({ kind }) => kind === 'crash'), ...judged]);
-    return summarizeFindings('simulator', sortByStatus([...crashesFirst]));
+    return summarize([...crashesFirst]);
   }
   // The refusal is the reason for any missing evidence.
   const seen = judged.filter(({ kind }) => kind !== 'incomplete-check');
-  return summarizeFindings(
-    'simulator',
-    sortByStatus([reportMissingEvidence(simulatorRefusal), ...seen]),
-  );
+  const refusal = reportMissingEvidence(signatures.simulatorRefusal, simulatorRefusal);
+  return summarize([completeFinding('simulator', refusal), ...seen]);
+}
+
+function summarize(all: readonly Finding[]): ReturnType<typeof applySimulatorLimits> {
+  const findings = sortByStatus(all);
+  const verdict = summarizeFindings('simulator', findings);
+  return verdict && { ...verdict, findings };
 }
 
 /** A crash that a gap may have caused can in turn be the cause of any later violation. */
-function judgeOrder(finding: RunFinding, run: LimitedRun): RunFinding {
+function judgeOrder(finding: Finding, run: LimitedRun): Finding {
   const crashNs = findCrashAfterGapNs(run.execution);
   if (crashNs === undefined || finding.status !== 'violation') return finding;
-  const isOfHistory = finding.cause === getFailureSignature(run.historyVerdict);
-  const latestNs = (isOfHistory ? run.anomalyNs : undefined) ?? finding.atNs ?? Infinity;
+  const isFirstAnomaly = finding.signature === getFailureSignature(run.historyVerdict);
+  const latestNs = (isFirstAnomaly ? run.anomalyNs : undefined) ?? finding.atNs ?? Infinity;
   return { ...finding, ...judge({ kind: 'possible-consequence', latestNs, crashNs }) };
 }
 
 /** A cluster that never passed the baseline has outlived none of its gaps, on any node. */
-function nameGapsOfStart(finding: RunFinding, { facts, baseline }: Execution): RunFinding {
+function nameGapsOfStart(finding: Finding, { facts, baseline }: Execution): Finding {
   const { simulatorGaps = {} } = getSimulatorLimits(facts);
   const gaps = [...new Set(Object.values(simulatorGaps).flat())].toReversed();
   const mayBeCaused =

@@ -23,7 +23,7 @@ export function checkUnparsedReads(history: History): JudgedVerdict | null {
   return summarizeFindings('responses', [
     {
       kind,
-      cause: signatures.unparsedRead,
+      signature: signatures.unparsedRead,
       summary: `${count} returned something that no client wrote, first at ${(atNs / 1e9).toFixed(1)} s: ${error}`,
       atNs,
       ...(node !== undefined && { node }),

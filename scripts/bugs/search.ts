@@ -2,7 +2,7 @@ import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import { nemeses } from '../../nemesis/index.ts';
-import { classifyFailure } from '../../diagnosis/failure-kind.ts';
+import { getLeadingFinding } from '../../diagnosis/findings.ts';
 import { bundledSystems } from '../../systems/index.ts';
 import { parseArguments } from '../../plan/options/arguments.ts';
 import { runOptions } from '../../plan/options.ts';
@@ -171,9 +171,9 @@ async function trySimulate(plan: Plan): Promise<Results | string> {
 
 const byInvariant = 'invariants: ';
 
-function findDetector({ verdict }: Results): string {
-  const kind = classifyFailure(verdict);
-  if (kind === null) return 'none';
+function findDetector(results: Results): string {
+  const kind = getLeadingFinding(results);
+  if (kind === undefined) return 'none';
   return kind.signature.startsWith(byInvariant)
     ? `invariant: ${labelInvariant(kind.signature.slice(byInvariant.length))}`
     : kind.checker;

@@ -11,7 +11,7 @@ import type { Exploration } from '../../core/run/exploration.ts';
 
 /** `results.json` in a run's directory. */
 export interface ResultsFile extends Results {
-  readonly schema: 2;
+  readonly schema: 3;
 }
 
 /** `dtest run --json`: the results of a run, with its plan and location. */

@@ -52,7 +52,7 @@ it('docs/schema/README.md lists the schemas (npm run docs rewrites it)', () => {
     ([name, type]) => `[${name}](${name}): ${generator.createSchema(type).description ?? ''}`,
   );
   const page = joinPage('JSON schemas', 'scripts/docs/schema-types.ts', [
-    "These JSON Schemas (draft 7) describe dtest's machine-readable output. Objects whose fields depend on the test, such as `facts` and `details`, are left open. The field `schema` of the output is the [version of its format](../../CHANGELOG.md#compatibility), which is now 2.",
+    "These JSON Schemas (draft 7) describe dtest's machine-readable output. Objects whose fields depend on the test, such as `facts` and `details`, are left open. The field `schema` of the output is the [version of its format](../../CHANGELOG.md#compatibility), which is 3 in `results.json` and 2 elsewhere.",
     formatList(items),
   ]);
   return expectGenerated('docs/schema/README.md', page);

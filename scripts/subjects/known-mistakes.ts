@@ -7,7 +7,6 @@ import type { TraitName } from './traits.ts';
 
 /** The titles of the planned changes. */
 const changes = {
-  findings: 'Give a run one list of findings',
   endings: 'Save each finding when it appears, so that no ending can lose it',
   situations: 'Plan faults by situations, and test upgrades',
   services: 'Give any service a true verdict in one minute',
@@ -35,14 +34,6 @@ const textFormats: readonly TraitName[] = ['yaml', 'html', 'json-lines'];
 const lossesOfNotes: readonly BugName[] = ['lost-field', 'lost-label', 'lost-list', 'lost-newest'];
 
 export const knownMistakes: readonly KnownMistake[] = [
-  {
-    summary: 'without `leader`, any node that acknowledges a write is said to have taken over',
-    removedBy: changes.findings,
-    kinds: ['false claim'],
-    traits: [['hides-leader']],
-    detail: /"n\d took over"/,
-    example: { kind: 'store', traits: ['five-nodes', 'hides-leader'], bug: 'no-sync' },
-  },
   {
     summary: 'a run that the time limit has cut short vanishes with its suspicion',
     removedBy: changes.endings,

@@ -18,7 +18,7 @@ import { type Finding, declareIntended, describeDifference, nameRule } from './f
 import { findGap, listAcceptedOperations } from './gaps.ts';
 import { examineCrash } from './torn-request.ts';
 import { examineTwin, hasLaterRequest } from './twin.ts';
-import type { JudgeContext, Judgment } from '../../runner/procedure.ts';
+import type { JudgeContext, ProcedureVerdict } from '../../runner/procedure.ts';
 import {
   type ApiExecution,
   type Scope,
@@ -46,7 +46,10 @@ const checker = 'api';
 const latestFailures = new Map<string, ApiExamination>();
 const maxKeptFailures = 8;
 
-export async function judge(execution: Execution, context: JudgeContext): Promise<Judgment> {
+export async function judge(
+  execution: Execution,
+  context: JudgeContext,
+): Promise<ProcedureVerdict> {
   const { verdict, record } = hasTranscript(execution)
     ? await examineExecution(execution, context)
     : { verdict: summarizeAbandoned(execution), record: [] };

@@ -2,7 +2,7 @@
 import { type ApiAnswer, isAccepted } from '../../core/api/description.ts';
 import type { RaceRequest } from '../../core/api/script.ts';
 import type { StackFrame } from '../../core/simulation/stacks.ts';
-import type { Reproduction } from '../../core/verdict/cause.ts';
+import type { Reproduction } from '../../core/verdict/evidence.ts';
 import { count } from '../../reports/format.ts';
 import { Narrator } from './finding.ts';
 import { formatEntry } from '../races/accept.ts';

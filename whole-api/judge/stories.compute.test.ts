@@ -8,10 +8,9 @@ import { historyOf } from '../../core/history/history.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { expectStory } from '../../core/testing/expect-story.ts';
 import type { Evidence } from '../../core/verdict/evidence.ts';
-import type { Validity } from '../../core/verdict/verdict.ts';
+import { type Validity, getEvidence } from '../../core/verdict/verdict.ts';
 import { identifyCause } from '../../diagnosis/bugs/identity.ts';
 import { findCauses } from '../../diagnosis/causes.ts';
-import { getVerdictEvidence } from '../../diagnosis/evidence/derive-evidence.ts';
 import { withScript } from '../../runner/shrink/plan-parts.ts';
 import { counterWrites, createCounters } from '../testing/memory/counters.ts';
 import { createRows } from '../testing/memory/rows.ts';
@@ -30,7 +29,7 @@ const directory = join(import.meta.dirname, '../testing/stories');
 function listScripts({ results }: ServiceRun): Extract<Evidence, { kind: 'script' }>[] {
   const judged = results.verdict.parts?.find(({ checker }) => checker === 'api');
   return (judged?.parts ?? (judged ? [judged] : []))
-    .map((part) => getVerdictEvidence(part))
+    .map((part) => getEvidence(part))
     .filter((evidence) => evidence.kind === 'script');
 }
 

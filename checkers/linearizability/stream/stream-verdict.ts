@@ -1,6 +1,6 @@
 import type { LinearizabilityFailure } from '../../../core/verdict/evidence.ts';
 import type { JsonObject } from '../../../core/json.ts';
-import { type Verdict, evidenceKey } from '../../../core/verdict/verdict.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 import type { Model } from '../../models/model.ts';
 import {
   type LinearizabilityEvidence,
@@ -50,7 +50,7 @@ export function createStreamVerdicts(
       valid,
       summary,
       details: details as unknown as JsonObject,
-      [evidenceKey]: toEvidence(details),
+      evidence: toEvidence(details),
     };
   };
   return {

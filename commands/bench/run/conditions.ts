@@ -1,3 +1,4 @@
+import type { Finding, RoundFinding } from '../../../core/verdict/finding.ts';
 import {
   type Assessment,
   type Condition,
@@ -64,8 +65,19 @@ export function decideRound(facts: RoundFacts): RoundVerdict {
   const { valid, unmet } = decide(roundConditions, facts);
   const verdict = unmet[0] === undefined ? facts.history : { valid, reason: unmet[0].reason };
   const checks = nodeConditions.flatMap((condition) => condition.assess(facts).parts ?? []);
-  const findings = mergeFindings(checks.flatMap(listFindings));
+  const findings = mergeFindings(checks.flatMap(listFindings)).map(toRoundFinding);
   return findings.length === 0 ? verdict : { ...verdict, findings };
+}
+
+function toRoundFinding(finding: Finding): RoundFinding {
+  const {
+    signature,
+    headline: _headline,
+    checker: _checker,
+    evidence: _evidence,
+    ...rest
+  } = finding;
+  return { ...rest, cause: signature };
 }
 
 function reportNoSuccess(name: string, { commonestError }: RoundFacts): Assessment {

@@ -45,7 +45,7 @@ export function createAttemptResult(
       workload.isMisused?.(plan, history) === true);
   return {
     ...summarizeAttempt(results),
-    symptom: findSymptom(history, results.verdict, statusSamples),
+    symptom: findSymptom(history, results, statusSamples),
     isMisused,
     isAborted: false,
   };

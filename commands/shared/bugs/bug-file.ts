@@ -14,7 +14,7 @@ import type { RememberedBug } from '../../../diagnosis/bugs/matching.ts';
 import { writeJson } from '../../../results/run-directory.ts';
 import { type MeasuredPlan, parseMeasuredPlan } from './measured-plan.ts';
 import { isSamePlan } from './seed-plan.ts';
-import { upgradePattern } from '../readers/upgrade-identity.ts';
+import { upgradePattern, upgradeSignature } from '../readers/upgrade-identity.ts';
 
 /** The content of a bug file. */
 export interface BugRecord extends Omit<RememberedBug, 'isApproximate'> {
@@ -104,8 +104,10 @@ function parseBug(value: unknown): BugRecord {
     note: readText({ note: '', ...value }, 'note'),
     system: readText(value, 'system'),
     settings: readTexts(value, 'settings'),
-    ...(schema === 1 ? upgradePattern(identity) : { identity }),
-    ...(symptoms !== undefined && { symptoms: parseSymptoms(symptoms) }),
+    ...(schema === 1
+      ? upgradePattern(identity)
+      : { identity: 'judgment' in identity ? upgradeSignature(identity) : identity }),
+    ...(symptoms !== undefined && { symptoms: parseSymptoms(symptoms).map(upgradeSignature) }),
     ...('failurePattern' in value && {
       failurePattern: new RegExp(readText(value, 'failurePattern'), 'u').source,
     }),

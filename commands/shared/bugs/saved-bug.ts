@@ -12,7 +12,7 @@ import { readNodeLogs } from '../../../histories/check/run-logs.ts';
 import { historyFile } from '../../../results/run-directory.ts';
 import { readLabelNs } from '../../../runner/logs/line-times.ts';
 import { listRunArguments } from '../../../plan/command-line.ts';
-import { findLeadingBugNumber } from '../../../diagnosis/bugs/lead-with.ts';
+import { findLeadingBugNumber } from '../../../diagnosis/bugs/subject.ts';
 import type { SavedRun } from '../runs/open-run.ts';
 import type { BugRates } from './campaign-rates.ts';
 import { type BugScope, listLogLines } from './project-bugs.ts';

@@ -6,7 +6,6 @@ import type { Execution } from '../../../runner/execution.ts';
 import { evaluateRun } from '../../../runner/verdict/evaluate.ts';
 import { listUnsupported } from '../../../plan/unsupported.ts';
 import { type Parts, getNemeses } from '../../../plan/registry/parts.ts';
-import { addCauses } from './add-causes.ts';
 import { type JudgeContext, getProcedure } from '../../../runner/procedure.ts';
 import { executeUnsaved } from './execute-unsaved.ts';
 import { realClock } from '../../../worlds/shared/real-clock.ts';
@@ -23,7 +22,6 @@ interface EvaluationContext extends Pick<CheckContext, 'signal' | 'threads'>, Ju
   readonly checker: Checker;
   /** What the user has asked for, beyond what every run owes. Default: nothing. */
   readonly asked?: readonly Obligation[];
-  /** Each call starts from the beginning of the logs. */
   readonly readLogs: () => Iterable<NodeLog>;
   /** Whether they come from the run's directory. */
   readonly areLogsSaved: boolean;
@@ -64,14 +62,15 @@ export async function evaluateExecution(
     onSuspicion: (summary) => onSuspicion?.(summary),
     signal,
   });
-  const results = await evaluateRun(plan, execution, judged.checker, {
+  return evaluateRun(plan, execution, judged.checker, {
     ...context,
     system,
     workload,
     logs: readLogs(),
+    areLogsSaved,
+    savedFacts: facts,
     unsupported: [...judged.record, ...listUnsupported(plan, parts, execution.facts)],
     nemeses: new Map(Object.entries(getNemeses(system))),
     hasNoLeader: system.traits.hasNoLeader,
   });
-  return addCauses(results, execution, { plan, system, logs: readLogs(), areLogsSaved, facts });
 }

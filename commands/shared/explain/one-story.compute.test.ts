@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan, Run } from '../../../core/run/run.ts';
 import { tries } from '../../../core/testing/tries.ts';
-import { findCounterexample, formatViolationId } from '../../../diagnosis/evidence/witness.ts';
+import { findCounterexample } from '../../../diagnosis/evidence/witness.ts';
 import { formatExplanation } from '../../../reports/explanation/text.ts';
 import { findEvidenceRegions } from '../../../reports/operations/evidence-regions.ts';
 import { bundledSystems } from '../../../systems/index.ts';
@@ -77,12 +77,12 @@ async function findInvalidRuns(planner: Planner, count: number): Promise<Run[]> 
 }
 
 async function expectOneStory(run: Run): Promise<void> {
-  const { witness, violation } = findCounterexample(run)!;
+  const { witness } = findCounterexample(run)!;
   const explanation = (await explainRun(run))!;
   expectFaithful(explanation, [...run.history.events()]);
   expectNothingUntried(`${run.results.reason}\n${formatExplanation(explanation)}`, run.results);
   // A campaign lists this violation.
-  expect(listBugs(run.results)[0]?.cause?.violation.id).toBe(formatViolationId(0, violation));
+  expect(listBugs(run.results)[0]?.cause?.violation.id).toBe(run.results.findings?.[0]?.signature);
   expect(witness.operations.length === 0).toBe(witness.checker === 'invariants');
   expect(explanation.steps.length).toBeGreaterThan(1);
   if (witness.key !== null) {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { JsonObject } from '../../../core/json.ts';
 import { listBugs } from '../../../diagnosis/bugs/run-bugs.ts';
-import { getFailureSignature } from '../../../diagnosis/failure-kind.ts';
+import { getFailureSignature } from '../../../diagnosis/findings.ts';
 import { readResults } from './read-results.ts';
 import { readTest } from './read-test.ts';
 import { isFollowed } from '../../../diagnosis/bugs/matching.ts';
@@ -102,7 +102,7 @@ it("the bugs of a run of 0.4.0 keep their numbers, and have today's identities",
 });
 
 it('results of a later format are refused', async () => {
-  await expect(readChanged({ schema: 3 })).rejects.toThrow(/results\.json.*a newer dtest/u);
+  await expect(readChanged({ schema: 4 })).rejects.toThrow(/results\.json.*a newer dtest/u);
 });
 
 it.each([

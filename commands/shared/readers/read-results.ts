@@ -7,8 +7,17 @@ import type { Cause } from '../../../core/verdict/cause.ts';
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { parseUntried } from '../../../core/verdict/obligations.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
-import { classifyReason, getFailureSignature, isCustom } from '../../../diagnosis/failure-kind.ts';
-import { readStored, upgradeFaultCounts, upgradeValues } from '../../../results/format.ts';
+import { classifyMessage } from '../../../diagnosis/failure-kind.ts';
+import { getFailureSignature } from '../../../diagnosis/findings.ts';
+import { isObject } from '../../../core/json.ts';
+import { readEvidence, restoreEvidence } from './derive-evidence.ts';
+import { upgradeFindings } from './upgrade-findings.ts';
+import {
+  readStored,
+  toStoredResults,
+  upgradeFaultCounts,
+  upgradeValues,
+} from '../../../results/format.ts';
 import { resultsFile } from '../../../results/run-directory.ts';
 import { type Schema, assertSchema, loadSchema } from '../../../results/schema.ts';
 
@@ -19,17 +28,32 @@ import { type Schema, assertSchema, loadSchema } from '../../../results/schema.t
 export async function readResults(directory: string): Promise<Results | undefined> {
   const path = join(directory, resultsFile);
   if (!existsSync(path)) return undefined;
-  const { schema, ...saved } = await readStored(path);
+  const { schema = 1, ...saved } = await readStored(path, undefined, 3);
   const current = loadSchema('results.json');
-  if (schema !== 2) assertSchema(saved, describeFormerResults(current), path);
+  if (schema === 3) assertSchema({ schema, ...saved }, current, path);
+  else assertSchema(saved, describeFormerResults(current, schema === 1), path);
   const stored = saved as unknown as Results;
-  const results = schema === 2 ? stored : upgradeResults(stored);
-  if (results !== undefined) assertSchema({ schema: 2, ...results }, current, path);
+  if (schema === 3) return restoreResults(stored);
+  const ofFormat2 =
+    schema === 1 ? upgradeResults(stored) : { ...stored, verdict: restoreEvidence(stored.verdict) };
+  const results = ofFormat2 && upgradeFindings(ofFormat2);
+  if (results !== undefined) assertSchema(toStoredResults(results), current, path);
   return results;
 }
 
-/** Describes what `upgradeResults` reads. Whatever it only copies is validated afterwards. */
-function describeFormerResults({ properties = {}, definitions = {} }: Schema): Schema {
+function restoreResults(stored: Results): Results {
+  const findings = stored.findings?.map((finding) => {
+    const { evidence } = finding as { readonly evidence?: unknown };
+    return { ...finding, evidence: readEvidence(isObject(evidence) ? evidence : {}) };
+  });
+  return { ...stored, verdict: restoreEvidence(stored.verdict), ...(findings && { findings }) };
+}
+
+/** Describes what the upgrades read. Whatever they only copy is validated afterwards. */
+function describeFormerResults(
+  { properties = {}, definitions = {} }: Schema,
+  isFormat1: boolean,
+): Schema {
   const { reason = {}, verdict = {} } = properties;
   const listOf = (items: Schema): Schema => ({ type: 'array', items });
   const objectOf = (fields: Readonly<Record<string, Schema>>): Schema => ({
@@ -44,9 +68,10 @@ function describeFormerResults({ properties = {}, definitions = {} }: Schema): S
       reason,
       verdict,
       faults: listOf(objectOf({})),
-      exercised: objectOf({ notTried: listOf({ type: 'string' }) }),
-      causes: listOf(objectOf({ violation: objectOf({}) })),
-      findings: listOf(objectOf({})),
+      ...(isFormat1 && { exercised: objectOf({ notTried: listOf({ type: 'string' }) }) }),
+      causes: listOf(objectOf({ violation: objectOf({ summary: { type: 'string' } }) })),
+      findings: listOf(objectOf({ cause: { type: 'string' } })),
+      warnings: listOf(objectOf({})),
     },
   };
 }
@@ -56,7 +81,7 @@ function upgradeResults(saved: Results): Results | undefined {
   // `report` could call the history of an aborted run valid.
   if (saved.valid === 'valid' && (isAborted || saved.isAborted === true)) return undefined;
   const { exercised, causes, findings } = saved;
-  const verdict = upgradeVerdict(saved.verdict);
+  const verdict = restoreEvidence(upgradeVerdict(saved.verdict));
   const rules =
     saved.exposure === undefined ? mapCustomSignatures(verdict) : new Map<string, string>();
   const upgrade = saved.exposure === undefined ? upgradeCause : omitFormerSignature;
@@ -95,6 +120,10 @@ function moveFactsToDetails(verdict: Verdict): Verdict {
   return { ...verdict, summary, ...(Object.keys(details).length > 0 && { details }) };
 }
 
+function isCustom(verdict: Verdict): boolean {
+  return restoreEvidence({ ...verdict, parts: [] }).evidence?.kind === 'custom';
+}
+
 function upgradeExercised(saved: Omit<Exercised, 'obligations'>): Exercised {
   return { obligations: saved.notTried.map(parseUntried), ...saved };
 }
@@ -107,7 +136,10 @@ function mapCustomSignatures(verdict: Verdict): Signatures {
   const inner = (verdict.parts ?? []).flatMap((part) => [...mapCustomSignatures(part)]);
   const signature = isCustom(verdict) ? getFailureSignature(verdict) : null;
   if (signature === null) return new Map(inner);
-  return new Map([...inner, [`${verdict.checker}: ${classifyReason(verdict.summary)}`, signature]]);
+  return new Map([
+    ...inner,
+    [`${verdict.checker}: ${classifyMessage(verdict.summary)}`, signature],
+  ]);
 }
 
 /** In 0.4.0 every violation was a bug, and saved commands such as `replay RUN#2` name them by number. */

@@ -6,7 +6,8 @@ import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { covers, isFollowed } from '../../../diagnosis/bugs/matching.ts';
 import { type RunBug, listBugs } from '../../../diagnosis/bugs/run-bugs.ts';
 import { findCauses } from '../../../diagnosis/causes.ts';
-import { type StoredIdentity, upgradePattern } from './upgrade-identity.ts';
+import { type StoredIdentity, upgradePattern, upgradeSignature } from './upgrade-identity.ts';
+import { signatures, statements } from '../../../core/verdict/signatures.ts';
 
 const failure = 'linearizable register';
 const either = 'stale read or lost write';
@@ -20,7 +21,7 @@ function after(relation: FaultRelation, name = 'kill'): CauseLink {
 }
 
 function findBug(causes: readonly Cause[], verdict: Verdict): RunBug {
-  return listBugs({ valid: 'invalid', reason: '', verdict, causes, exposure: { sinceNs: {} } })[0]!;
+  return listBugs({ valid: 'invalid', verdict, causes, exposure: { sinceNs: {} } })[0]!;
 }
 
 function show(anomaly: string | null, link: CauseLink, signature = failure): RunBug {
@@ -92,3 +93,24 @@ it('it still covers the failure of its custom checker', async () => {
   expect(covers(load(identity), bug)).toBe(true);
   expect(covers(load({ ...identity, failure: 'seats: late' }), bug)).toBe(false);
 });
+
+it.for([
+  ['liveness: a node is # entries behind', undefined, signatures.protocolNotHealed],
+  [signatures.leaderChurn, undefined, signatures.leaderChurn],
+  ['recovery: no node served a write', undefined, signatures.protocolNotServing],
+  [
+    'recovery: with a node killed, a read failed',
+    'recovery violation',
+    `recovery: ${statements.failedProbe}`,
+  ],
+  [
+    `recovery: ${statements.lostRequests}`,
+    'recovery violation',
+    `recovery: ${statements.lostRequests}`,
+  ],
+] as const)(
+  'the stored signature "%s" is that of the same finding today',
+  ([stored, anomaly, today]) => {
+    expect(upgradeSignature({ failure: stored, ...(anomaly && { anomaly }) }).failure).toBe(today);
+  },
+);

@@ -2,7 +2,7 @@
 // and the fault that was near it. Today those are a symptom, so such a bug covers the same failures as before.
 import type { Bug, BugIdentity } from '../../../core/verdict/bug.ts';
 import type { BugSymptom } from '../../../diagnosis/bugs/identity.ts';
-import { signalDescriptions, signatures } from '../../../core/verdict/signatures.ts';
+import { signalDescriptions, signatures, statements } from '../../../core/verdict/signatures.ts';
 import { isUnexplained } from '../../../diagnosis/bugs/run-bugs.ts';
 
 /** The identity may be today's, or one of 0.4.0. */
@@ -23,7 +23,7 @@ export function upgradeIdentity(stored: StoredIdentity): UpgradedIdentity {
   const isLoss = anomaly !== undefined && file !== undefined;
   if (after === undefined || isUnexplained({ identity })) return { identity };
   const link = [after, fault, file, call].filter((part) => part !== undefined).join(' ');
-  const symptom = { failure, ...(anomaly !== undefined && { anomaly }), link };
+  const symptom = upgradeSignature({ failure, ...(anomaly !== undefined && { anomaly }), link });
   if (anomaly === failure || /^(?:invariants|log-patterns): /u.test(failure))
     return { identity: { failure }, symptom };
   // The identity of a loss is the same today, unless a custom checker has found it.
@@ -70,4 +70,25 @@ function listAnomalies({ anomaly, link }: BugSymptom): readonly (string | undefi
   if (anomaly === staleOrLost && link === 'restarted') return [staleOrLost, ...lossAnomalies];
   // Either shows as the vague one if its key is overwritten too soon to tell.
   return lossAnomalies.has(anomaly ?? '') ? [anomaly, staleOrLost] : [anomaly];
+}
+
+/** The beginnings of the signatures that were reduced sentences, with the constants that have replaced them. */
+const formerSentences: readonly (readonly [RegExp, (hasAnomaly: boolean) => string])[] = [
+  [/^liveness: (?!none of # operations|from # s on, )/u, () => signatures.protocolNotHealed],
+  [
+    /^recovery: (?!the healed cluster loses concurrent|no .+ succeeded within # s on the healed)/u,
+    (hasAnomaly) =>
+      hasAnomaly ? `recovery: ${statements.failedProbe}` : signatures.protocolNotServing,
+  ],
+  [/^isolation: not /u, () => `isolation: ${statements.noOrder}`],
+];
+
+/** Returns a symptom, or the identity of a doubt, with today's signature. */
+export function upgradeSignature<Named extends Pick<BugSymptom, 'failure' | 'anomaly'>>(
+  named: Named,
+): Named {
+  const [, replace] = formerSentences.find(([pattern]) => pattern.test(named.failure)) ?? [];
+  return replace === undefined
+    ? named
+    : { ...named, failure: replace(named.anomaly !== undefined) };
 }

@@ -9,6 +9,7 @@ import {
   tryWriteArtifacts,
 } from '../../../results/run-directory.ts';
 import { removeInside } from '../../../core/host/files.ts';
+import { toStoredResults } from '../../../results/format.ts';
 
 export interface UpdatedRun<Saved> {
   readonly run: Saved;
@@ -21,13 +22,12 @@ export async function saveCause<Saved extends Run>(
   run: Saved,
   cause: Cause,
 ): Promise<UpdatedRun<Saved>> {
-  const { id, summary } = cause.violation;
   const causes = (run.results.causes ?? []).map((each) =>
-    each.violation.id === id && each.violation.summary === summary ? maskData(cause) : each,
+    each.violation.id === cause.violation.id ? maskData(cause) : each,
   );
   const results: Results = { ...run.results, causes };
   const problems = await tryWriteArtifacts(run, [
-    jsonArtifact(resultsFile, { schema: 2, ...results }),
+    jsonArtifact(resultsFile, toStoredResults(results)),
   ]);
   // The saved story is outdated now.
   await removeInside(run.path, explanationFile).catch(() => undefined);

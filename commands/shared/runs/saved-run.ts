@@ -62,6 +62,7 @@ import type { SavedTest } from '../readers/read-test.ts';
 import { computeFingerprint } from '../../../plan/fingerprint.ts';
 import { readTextFile } from '../../../core/host/text-file.ts';
 import { isFile } from '../../../results/kinds.ts';
+import { toStoredResults } from '../../../results/format.ts';
 
 export interface RunRequest extends TestRequest, Pick<JudgeListener, 'onSuspicion'> {
   readonly store: string;
@@ -313,7 +314,7 @@ async function saveResults(
   problems: string[],
 ): Promise<Results> {
   const unwritten = await tryWriteArtifacts(directory, [
-    jsonArtifact(resultsFile, { schema: 2, ...results }),
+    jsonArtifact(resultsFile, toStoredResults(results)),
   ]);
   problems.push(...unwritten);
   if (unwritten.length === 0) return maskData(results);

@@ -3,7 +3,7 @@ part       linearizable is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: append, read succeeded after the last fault; 5 keys were read on n1, n2, n3
 part       vacuity is valid: faults that had an effect: partition 4 of 4
-finding    kind: 'anomaly', cause: 'linearizable append-list', atNs: 1416136488, status: 'violation'
+finding    kind: 'anomaly', signature: 'linearizable append-list', checker: 'linearizable', atNs: 1416136488, status: 'violation', evidence: 'counterexamples'
 fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { errors: 17, slowOperations: 50, leaderChanges: 5, termChanges: 11, memberChanges: 0, silentNodes: 0, dropped: 641 }
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { append: 118, read: 144 }, nodes: { n1: 132, n2: 51, n3: 79 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; append (owed); read (owed)
@@ -23,9 +23,9 @@ witness    checker: 'linearizable', anomaly: 'lost write', key: '2', atNs: 14161
            fault 0: during
 symptom    signature: 'linearizable append-list', anomaly: 'lost write', key: '2', node: 'n1', role: null, faultIds: [ 0 ], uncertain: 0, suspects: 0
 focus      atNs: 1416136488, node: 'n1', key: '2', values: [ '49' ]
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'lost write', key: '2', id: '0.0', signature: 'linearizable append-list', atNs: 1416136488, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'lost write', key: '2', id: 'linearizable append-list', signature: 'linearizable append-list', atNs: 1416136488, node: 'n1'
 link       kind: 'fault', relation: 'cut-off', node: 'n1', atNs: 522000000, fault: { faultId: 0, name: 'partition', variant: 'isolate-leader' }
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'lost write', key: '0', id: '0.1', signature: 'linearizable append-list', atNs: 1440392628, node: 'n3'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'lost write', key: '0', id: 'linearizable append-list, example 1', signature: 'linearizable append-list', atNs: 1440392628, node: 'n3'
 link       kind: 'fault', relation: 'failed-over', node: 'n1', atNs: 522000000, fault: { faultId: 0, name: 'partition', variant: 'isolate-leader' }
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'lost write, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'linearizable append-list', anomaly: 'lost write', link: 'cut-off' }, consequences: [ 'linearizable append-list' ], atNs: 1416136488

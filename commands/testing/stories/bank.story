@@ -3,7 +3,7 @@ part       bank is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: read-accounts, transfer succeeded after the last fault; 1 key was read on n1, n3
 part       vacuity is valid: faults that had an effect: partition 1 of 1, kill 2 of 2
-finding    kind: 'anomaly', cause: 'bank: wrongTotal', status: 'violation'
+finding    kind: 'anomaly', signature: 'bank: wrongTotal', checker: 'bank', status: 'violation', evidence: 'examples'
 fault      fault: 'partition', injected: 1, failed: 0, effective: 1, effects: { errors: 0, slowOperations: 3, leaderChanges: 0, termChanges: 0, memberChanges: 0, silentNodes: 1, dropped: 48 }
 fault      fault: 'kill', injected: 2, failed: 0, effective: 2, effects: { errors: 66, slowOperations: 13, leaderChanges: 1, termChanges: 1, memberChanges: 0, silentNodes: 2, dropped: 18 }
 exercised  failovers: 1, failoverEvidence: 'leader-reports', restarts: 2, expectedExits: 0, operations: { 'open-accounts': 1, 'read-accounts': 84, transfer: 92 }, nodes: { n1: 44, n2: 14, n3: 119 }, idleNodes: [], longestRecovery: { minMs: 0 }
@@ -19,9 +19,9 @@ witness    checker: 'bank', anomaly: 'wrongTotal', key: null, atNs: 196300376
            culprit: #20 n3 read-accounts → {0: 96, 1: 112, 2: 101, 3: 97, 4: 103} is ok
 symptom    signature: 'bank: wrongTotal', anomaly: 'wrongTotal', key: null, node: 'n3', role: null, faultIds: [], uncertain: 2, suspects: 1
 focus      atNs: 196300376, node: 'n3', key: null, values: []
-violation  kind: 'anomaly', checker: 'bank', anomaly: 'wrongTotal', id: '0.0', signature: 'bank: wrongTotal', atNs: 196300376, node: 'n3'
+violation  kind: 'anomaly', checker: 'bank', anomaly: 'wrongTotal', id: 'bank: wrongTotal', signature: 'bank: wrongTotal', atNs: 196300376, node: 'n3'
 link       kind: 'no-fault'
-violation  kind: 'anomaly', checker: 'bank', anomaly: 'wrongTotal', id: '0.7', signature: 'bank: wrongTotal', atNs: 1070484407, node: 'n3'
+violation  kind: 'anomaly', checker: 'bank', anomaly: 'wrongTotal', id: 'bank: wrongTotal, example 7', signature: 'bank: wrongTotal', atNs: 1070484407, node: 'n3'
 link       kind: 'unlinked', faults: 1
 exposure   restart: 522000000, 'cut-or-pause': 1779000000
 bug        identity: { failure: 'wrong result' }, title: 'wrongTotal, or another wrong result', isApproximate: true, faultClasses: [], symptom: { failure: 'bank: wrongTotal', anomaly: 'wrongTotal', link: 'no-fault' }, consequences: [ 'bank: wrongTotal' ], atNs: 196300376

@@ -2,7 +2,7 @@ invalid: n1: lost write: element 71, added by 2.061 s, was missing from a read t
 part       set-full is invalid: n1: lost write: element 71, added by 2.061 s, was missing from a read that began at 23.855 s (lost: 17)
 part       recovery is valid: broadcast, read succeeded after the last fault
 part       vacuity is valid: no faults were requested
-finding    kind: 'anomaly', cause: 'set-full: lost', status: 'violation'
+finding    kind: 'anomaly', signature: 'set-full: lost', checker: 'set-full', status: 'violation', evidence: 'examples'
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { broadcast: 121, read: 228 }, nodes: { n1: 117, n2: 116, n3: 116 }, idleNodes: []
 tried      broadcast (owed); read (owed)
 not tried  faults: none were injected
@@ -13,4 +13,7 @@ witness    checker: 'set-full', anomaly: 'lost write', key: null, atNs: 23874511
            culprit: #692 n1 read → [… 96 more, 106, 108, 110, 113, 115, 118, 119, 120] is ok
 symptom    signature: 'set-full: lost', anomaly: 'lost write', key: null, node: 'n1', role: null, faultIds: [], uncertain: 0, suspects: 0
 focus      atNs: 23874511240, node: 'n1', key: null, values: [ '71' ]
-bug        identity: { failure: 'set-full: lost', after: 'unexplained' }, title: 'the set-full checker reported "lost"'
+violation  kind: 'anomaly', checker: 'set-full', anomaly: 'lost write', id: 'set-full: lost', signature: 'set-full: lost', atNs: 2297513035, node: 'n1'
+link       kind: 'no-fault'
+exposure   {}
+bug        identity: { failure: 'wrong result' }, title: 'lost write, or another wrong result', isApproximate: true, faultClasses: [], symptom: { failure: 'set-full: lost', anomaly: 'lost write', link: 'no-fault' }, atNs: 2297513035

@@ -3,7 +3,7 @@ part       linearizable is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: add-and-get, read succeeded after the last fault; 32 keys were read on n1, n2, n3
 part       vacuity is valid: faults that had an effect: partition 4 of 4
-finding    kind: 'anomaly', cause: 'linearizable counter', atNs: 1416136488, status: 'violation'
+finding    kind: 'anomaly', signature: 'linearizable counter', checker: 'linearizable', atNs: 1416136488, status: 'violation', evidence: 'counterexamples'
 fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { errors: 0, slowOperations: 56, leaderChanges: 5, termChanges: 11, memberChanges: 0, silentNodes: 0, dropped: 641 }
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { 'add-and-get': 118, read: 210 }, nodes: { n1: 154, n2: 73, n3: 101 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; add-and-get (owed); read (owed)
@@ -22,7 +22,7 @@ witness    checker: 'linearizable', anomaly: 'not linearizable', key: '2', atNs:
            fault 0: during
 symptom    signature: 'linearizable counter', anomaly: 'not linearizable', key: '2', node: 'n1', role: null, faultIds: [ 0 ], uncertain: 0, suspects: 2
 focus      atNs: 1416136488, node: 'n1', key: '2', values: []
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'not linearizable', key: '2', id: '0.0', signature: 'linearizable counter', atNs: 1416136488, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'not linearizable', key: '2', id: 'linearizable counter', signature: 'linearizable counter', atNs: 1416136488, node: 'n1'
 link       kind: 'unlinked', faults: 1
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'not linearizable, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'linearizable counter', anomaly: 'not linearizable', link: 'unlinked' }, atNs: 1416136488

@@ -3,8 +3,8 @@ part       dht is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is invalid: after a request to remove n8, no node acknowledged it within 60 s (last error of n8: UNDERWAY another change of members or of the leader is; try again later)
 part       vacuity is valid: faults that had an effect: kill 1 of 1, membership 1 of 1
-finding    kind: 'anomaly', cause: 'dht: different', status: 'violation'
-finding    kind: 'anomaly', cause: 'recovery: after a request to remove a node, no node acknowledged it within # s', status: 'violation'
+finding    kind: 'anomaly', signature: 'dht: different', checker: 'dht', status: 'violation', evidence: 'examples'
+finding    kind: 'anomaly', signature: 'recovery: the healed and idle cluster failed a probe', checker: 'recovery', status: 'violation', evidence: 'statement'
 fault      fault: 'kill', injected: 1, failed: 0, effective: 1, effects: { errors: 10, slowOperations: 0, leaderChanges: 0, termChanges: 0, memberChanges: 0, silentNodes: 1, dropped: 5 }
 fault      fault: 'membership', injected: 1, failed: 0, effective: 1, effects: { errors: 10, slowOperations: 24, leaderChanges: 0, termChanges: 0, memberChanges: 0, silentNodes: 0, dropped: 418 }
 exercised  failovers: 0, restarts: 1, expectedExits: 0, operations: { get: 94, lookup: 66, put: 36 }, nodes: { n1: 24, n2: 38, n3: 24, n4: 16, n5: 24, n6: 27, n7: 25, n8: 18 }, idleNodes: [ { node: 'n4', unserved: [ 'writes' ], error: 'no connection to n4: connection refused' } ], longestRecovery: { minMs: 0 }
@@ -21,9 +21,9 @@ witness    checker: 'dht', anomaly: 'different', key: '0', atNs: 8028740090
            fault 1: between
 symptom    signature: 'dht: different', anomaly: 'different', key: '0', node: 'n2', role: null, faultIds: [ 0, 1 ], uncertain: 0, suspects: 0
 focus      atNs: 8028740090, node: 'n2', key: '0', values: [ '50' ]
-violation  kind: 'anomaly', checker: 'dht', anomaly: 'different', key: '0', id: '0.0', signature: 'dht: different', atNs: 8028740090, node: 'n2'
+violation  kind: 'anomaly', checker: 'dht', anomaly: 'different', key: '0', id: 'dht: different', signature: 'dht: different', atNs: 8028740090, node: 'n2'
 link       kind: 'unlinked', faults: 2
-violation  kind: 'anomaly', checker: 'recovery', anomaly: 'recovery violation', id: '1.summary', signature: 'recovery: after a request to remove a node, no node acknowledged it within # s', atNs: null
+violation  kind: 'anomaly', checker: 'recovery', anomaly: 'recovery violation', id: 'recovery: the healed and idle cluster failed a probe', signature: 'recovery: the healed and idle cluster failed a probe', atNs: null
 link       kind: 'unlinked', faults: 2
 exposure   'cut-or-pause': 1300000000, restart: 337000000
-bug        identity: { failure: 'wrong result' }, title: 'different, or another wrong result', isApproximate: true, faultClasses: [ 'restart', 'cut-or-pause' ], symptom: { failure: 'dht: different', anomaly: 'different', link: 'unlinked' }, consequences: [ 'recovery: after a request to remove a node, no node acknowledged it within # s' ], atNs: 8028740090
+bug        identity: { failure: 'wrong result' }, title: 'different, or another wrong result', isApproximate: true, faultClasses: [ 'restart', 'cut-or-pause' ], symptom: { failure: 'dht: different', anomaly: 'different', link: 'unlinked' }, consequences: [ 'recovery: the healed and idle cluster failed a probe' ], atNs: 8028740090

@@ -2,7 +2,7 @@ invalid: process 0 read 272 at 23.910 s, but only 317 was possible (impossible s
 part       counter-bounds is invalid: process 0 read 272 at 23.910 s, but only 317 was possible (impossible sum: 3)
 part       recovery is valid: add, read succeeded after the last fault
 part       vacuity is valid: no faults were requested
-finding    kind: 'anomaly', cause: 'counter-bounds: outside', status: 'violation'
+finding    kind: 'anomaly', signature: 'counter-bounds: outside', checker: 'counter-bounds', status: 'violation', evidence: 'examples'
 exercised  failovers: 0, restarts: 0, expectedExits: 0, operations: { add: 117, read: 228 }, nodes: { n1: 115, n2: 115, n3: 115 }, idleNodes: []
 tried      add (owed); read (owed)
 not tried  faults: none were injected
@@ -13,4 +13,7 @@ witness    checker: 'counter-bounds', anomaly: 'outside', key: null, atNs: 23909
            culprit: #684 n1 read → 272 is ok
 symptom    signature: 'counter-bounds: outside', anomaly: 'outside', key: null, node: 'n1', role: null, faultIds: [], uncertain: 0, suspects: 0
 focus      atNs: 23909987212, node: 'n1', key: null, values: []
-bug        identity: { failure: 'counter-bounds: outside', after: 'unexplained' }, title: 'the counter-bounds checker reported "outside"'
+violation  kind: 'anomaly', checker: 'counter-bounds', anomaly: 'outside', id: 'counter-bounds: outside', signature: 'counter-bounds: outside', atNs: 23909987212, node: 'n1'
+link       kind: 'no-fault'
+exposure   {}
+bug        identity: { failure: 'wrong result' }, title: 'outside, or another wrong result', isApproximate: true, faultClasses: [], symptom: { failure: 'counter-bounds: outside', anomaly: 'outside', link: 'no-fault' }, atNs: 23909987212

@@ -3,7 +3,7 @@ part       linearizable is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: cas, delete, read, write succeeded after the last fault; 21 keys were read on n1, n2, n3
 part       vacuity is valid: faults that had an effect: partition 4 of 4
-finding    kind: 'anomaly', cause: 'linearizable kv', atNs: 471492530, status: 'violation'
+finding    kind: 'anomaly', signature: 'linearizable kv', checker: 'linearizable', atNs: 471492530, status: 'violation', evidence: 'counterexamples'
 fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { errors: 12, slowOperations: 91, leaderChanges: 2, termChanges: 2, memberChanges: 0, silentNodes: 0, dropped: 132 }
 exercised  failovers: 1, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { cas: 18, delete: 31, read: 172, write: 48 }, nodes: { n1: 85, n2: 93, n3: 91 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; cas (owed); delete (owed); read (owed); write (owed)
@@ -17,13 +17,13 @@ witness    checker: 'linearizable', anomaly: 'stale read', key: '1', atNs: 47149
            named: #81 n1 read → 24 is ok (sees the write)
 symptom    signature: 'linearizable kv', anomaly: 'stale read', key: '1', node: 'n3', role: null, faultIds: [], uncertain: 0, suspects: 0
 focus      atNs: 471492530, node: 'n3', key: '1', values: [ '24', '1' ]
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '1', id: '0.0', signature: 'linearizable kv', atNs: 471492530, node: 'n3'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '1', id: 'linearizable kv', signature: 'linearizable kv', atNs: 471492530, node: 'n3'
 link       kind: 'no-fault'
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '12', id: '0.1', signature: 'linearizable kv', atNs: 2600685606, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '12', id: 'linearizable kv, example 1', signature: 'linearizable kv', atNs: 2600685606, node: 'n1'
 link       kind: 'fault', relation: 'cut-off', node: 'n1', atNs: 2511000000, fault: { faultId: 2, name: 'partition', variant: 'bridge' }
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '5', id: '0.2', signature: 'linearizable kv', atNs: 2731174390, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '5', id: 'linearizable kv, example 2', signature: 'linearizable kv', atNs: 2731174390, node: 'n1'
 link       kind: 'unlinked', faults: 3
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '14', id: '0.3', signature: 'linearizable kv', atNs: 3482978472, node: 'n2'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '14', id: 'linearizable kv, example 3', signature: 'linearizable kv', atNs: 3482978472, node: 'n2'
 link       kind: 'fault', relation: 'source-disrupted', node: 'n1', atNs: 3452000000, fault: { faultId: 3, name: 'partition', variant: 'majority' }
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read, or another wrong result', isApproximate: true, faultClasses: [], symptom: { failure: 'linearizable kv', anomaly: 'stale read', link: 'no-fault' }, consequences: [ 'linearizable kv' ], atNs: 471492530

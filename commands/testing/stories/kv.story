@@ -3,7 +3,7 @@ part       linearizable is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: delete, read, write succeeded after the last fault; 26 keys were read on n1, n2, n3
 part       vacuity is valid: faults that had an effect: partition 4 of 4
-finding    kind: 'anomaly', cause: 'linearizable kv', atNs: 471492530, status: 'violation'
+finding    kind: 'anomaly', signature: 'linearizable kv', checker: 'linearizable', atNs: 471492530, status: 'violation', evidence: 'counterexamples'
 fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { errors: 12, slowOperations: 91, leaderChanges: 2, termChanges: 2, memberChanges: 0, silentNodes: 0, dropped: 132 }
 exercised  failovers: 1, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { delete: 54, read: 185, write: 68 }, nodes: { n1: 97, n2: 109, n3: 101 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; delete (owed); read (owed); write (owed)
@@ -17,13 +17,13 @@ witness    checker: 'linearizable', anomaly: 'stale read', key: '1', atNs: 47149
            named: #81 n1 read → 24 is ok (sees the write)
 symptom    signature: 'linearizable kv', anomaly: 'stale read', key: '1', node: 'n3', role: null, faultIds: [], uncertain: 0, suspects: 0
 focus      atNs: 471492530, node: 'n3', key: '1', values: [ '24', '1' ]
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '1', id: '0.0', signature: 'linearizable kv', atNs: 471492530, node: 'n3'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '1', id: 'linearizable kv', signature: 'linearizable kv', atNs: 471492530, node: 'n3'
 link       kind: 'no-fault'
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '14', id: '0.1', signature: 'linearizable kv', atNs: 2600685606, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '14', id: 'linearizable kv, example 1', signature: 'linearizable kv', atNs: 2600685606, node: 'n1'
 link       kind: 'fault', relation: 'cut-off', node: 'n1', atNs: 2511000000, fault: { faultId: 2, name: 'partition', variant: 'bridge' }
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '3', id: '0.2', signature: 'linearizable kv', atNs: 2723914225, node: 'n2'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '3', id: 'linearizable kv, example 2', signature: 'linearizable kv', atNs: 2723914225, node: 'n2'
 link       kind: 'unlinked', faults: 3
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '5', id: '0.3', signature: 'linearizable kv', atNs: 2731174390, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '5', id: 'linearizable kv, example 3', signature: 'linearizable kv', atNs: 2731174390, node: 'n1'
 link       kind: 'unlinked', faults: 3
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read, or another wrong result', isApproximate: true, faultClasses: [], symptom: { failure: 'linearizable kv', anomaly: 'stale read', link: 'no-fault' }, consequences: [ 'linearizable kv' ], atNs: 471492530

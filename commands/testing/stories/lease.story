@@ -3,7 +3,7 @@ part       lock is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: acquire, guarded-write, release, renew-lease succeeded after the last fault
 part       vacuity is unknown: no release ever succeeded (2 failed, 0 unknown); most common error: CASFAIL the value is not the expected one
-finding    kind: 'anomaly', cause: 'lock: twoHolders', status: 'violation'
+finding    kind: 'anomaly', signature: 'lock: twoHolders', checker: 'lock', status: 'violation', evidence: 'examples'
 fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { errors: 0, slowOperations: 256, leaderChanges: 5, termChanges: 11, memberChanges: 0, silentNodes: 0, dropped: 575 }
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { acquire: 13, 'guarded-write': 9, release: 3, 'renew-lease': 28 }, nodes: { n1: 23, n2: 8, n3: 22 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; acquire (owed); guarded-write (owed); renew-lease (owed)
@@ -18,9 +18,9 @@ witness    checker: 'lock', anomaly: 'twoHolders', key: '2', atNs: 4592685385
            fault 3: during
 symptom    signature: 'lock: twoHolders', anomaly: 'twoHolders', key: '2', node: 'n1', role: null, faultIds: [ 2, 3 ], uncertain: 0, suspects: 0
 focus      atNs: 4592685385, node: 'n1', key: '2', values: []
-violation  kind: 'anomaly', checker: 'lock', anomaly: 'twoHolders', key: '2', id: '0.0', signature: 'lock: twoHolders', atNs: 4592685385, firstAtNs: 1351821765, node: 'n1'
+violation  kind: 'anomaly', checker: 'lock', anomaly: 'twoHolders', key: '2', id: 'lock: twoHolders', signature: 'lock: twoHolders', atNs: 4592685385, firstAtNs: 1351821765, node: 'n1'
 link       kind: 'fault', relation: 'failed-over', node: 'n3', atNs: 2511000000, fault: { faultId: 2, name: 'partition', variant: 'isolate-leader' }
-violation  kind: 'anomaly', checker: 'lock', anomaly: 'twoHolders', key: '1', id: '0.1', signature: 'lock: twoHolders', atNs: 1351821765, node: 'n2'
+violation  kind: 'anomaly', checker: 'lock', anomaly: 'twoHolders', key: '1', id: 'lock: twoHolders, example 1', signature: 'lock: twoHolders', atNs: 1351821765, node: 'n2'
 link       kind: 'unlinked', faults: 1
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'twoHolders, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'lock: twoHolders', anomaly: 'twoHolders', link: 'failed-over' }, consequences: [ 'lock: twoHolders' ], atNs: 4592685385

@@ -3,7 +3,7 @@ part       set-full is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: add, read succeeded after the last fault; 5 keys were read on n1, n2, n3
 part       vacuity is valid: faults that had an effect: partition 4 of 4
-finding    kind: 'anomaly', cause: 'set-full: lost', status: 'violation'
+finding    kind: 'anomaly', signature: 'set-full: lost', checker: 'set-full', status: 'violation', evidence: 'examples'
 fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { errors: 17, slowOperations: 50, leaderChanges: 5, termChanges: 11, memberChanges: 0, silentNodes: 0, dropped: 641 }
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { add: 118, read: 144 }, nodes: { n1: 132, n2: 51, n3: 79 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; add (owed); read (owed)
@@ -19,7 +19,7 @@ witness    checker: 'set-full', anomaly: 'lost write', key: '4', atNs: 114643551
            fault 3: between
 symptom    signature: 'set-full: lost', anomaly: 'lost write', key: '4', node: 'n3', role: null, faultIds: [ 0, 1, 2, 3 ], uncertain: 0, suspects: 0
 focus      atNs: 11464355138, node: 'n3', key: '4', values: [ '36' ]
-violation  kind: 'anomaly', checker: 'set-full', anomaly: 'lost write', key: '4', id: '0.0', signature: 'set-full: lost', atNs: 2868609729, firstAtNs: 1829186386, node: 'n3'
+violation  kind: 'anomaly', checker: 'set-full', anomaly: 'lost write', key: '4', id: 'set-full: lost', signature: 'set-full: lost', atNs: 2868609729, firstAtNs: 1829186386, node: 'n3'
 link       kind: 'fault', relation: 'failed-over', node: 'n1', atNs: 522000000, fault: { faultId: 0, name: 'partition', variant: 'isolate-leader' }
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'lost write, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'set-full: lost', anomaly: 'lost write', link: 'failed-over' }, atNs: 2868609729

@@ -3,7 +3,7 @@ part       list-append is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: txn succeeded after the last fault; 5 keys were read on n1, n2, n3
 part       vacuity is valid: faults that had an effect: partition 4 of 4
-finding    kind: 'anomaly', cause: 'list-append: incompatible-order', status: 'violation'
+finding    kind: 'anomaly', signature: 'list-append: incompatible-order', checker: 'list-append', status: 'violation', evidence: 'cycles'
 fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { errors: 13, slowOperations: 46, leaderChanges: 5, termChanges: 10, memberChanges: 0, silentNodes: 0, dropped: 579 }
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { txn: 225 }, nodes: { n1: 107, n2: 49, n3: 69 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; txn (owed)
@@ -22,9 +22,9 @@ witness    checker: 'list-append', anomaly: 'incompatible-order', key: null, atN
            fault 3: during
 symptom    signature: 'list-append: incompatible-order', anomaly: 'incompatible-order', key: null, node: 'n3', role: null, faultIds: [ 0, 1, 2, 3 ], uncertain: 0, suspects: 0
 focus      atNs: 4152528869, node: 'n3', key: null, values: [ '14', '28' ]
-violation  kind: 'anomaly', checker: 'list-append', anomaly: 'incompatible-order', id: '0.2', signature: 'list-append: incompatible-order', atNs: 2161427197, firstAtNs: 2023293282, node: 'n3'
+violation  kind: 'anomaly', checker: 'list-append', anomaly: 'incompatible-order', id: 'list-append: incompatible-order', signature: 'list-append: incompatible-order', atNs: 2161427197, firstAtNs: 2023293282, node: 'n3'
 link       kind: 'fault', relation: 'failed-over', node: 'n1', atNs: 522000000, fault: { faultId: 0, name: 'partition', variant: 'isolate-leader' }
-violation  kind: 'anomaly', checker: 'list-append', anomaly: 'incompatible-order', id: '0.4', signature: 'list-append: incompatible-order', atNs: 2099644030, node: 'n1'
+violation  kind: 'anomaly', checker: 'list-append', anomaly: 'incompatible-order', id: 'list-append: incompatible-order, example 4', signature: 'list-append: incompatible-order', atNs: 2099644030, node: 'n1'
 link       kind: 'fault', relation: 'cut-off', node: 'n1', atNs: 522000000, fault: { faultId: 0, name: 'partition', variant: 'isolate-leader' }
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'incompatible-order, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'list-append: incompatible-order', anomaly: 'incompatible-order', link: 'failed-over' }, consequences: [ 'list-append: incompatible-order' ], atNs: 2161427197

@@ -3,7 +3,7 @@ part       rw-register is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: txn succeeded after the last fault; 27 keys were read on n1, n2, n3
 part       vacuity is valid: faults that had an effect: partition 4 of 4
-finding    kind: 'anomaly', cause: 'rw-register: G-single-process', atNs: 4163323870, status: 'violation'
+finding    kind: 'anomaly', signature: 'rw-register: G-single-process', checker: 'rw-register', atNs: 4163323870, status: 'violation', evidence: 'cycles'
 fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { errors: 0, slowOperations: 46, leaderChanges: 5, termChanges: 10, memberChanges: 0, silentNodes: 0, dropped: 579 }
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { txn: 291 }, nodes: { n1: 129, n2: 71, n3: 91 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; txn (owed)
@@ -31,11 +31,11 @@ witness    checker: 'rw-register', anomaly: 'G-single-process', key: null, atNs:
            fault 3: between
 symptom    signature: 'rw-register: G-single-process', anomaly: 'G-single-process', key: null, node: null, role: null, faultIds: [ 1, 2, 3 ], uncertain: 0, suspects: 2
 focus      atNs: 4163323870, node: 'n1', key: null, values: [ '1', '41', '32' ]
-violation  kind: 'anomaly', checker: 'rw-register', anomaly: 'G-single-process', id: '0.0', signature: 'rw-register: G-single-process', atNs: 4163323870, firstAtNs: 856890998, node: 'n1'
+violation  kind: 'anomaly', checker: 'rw-register', anomaly: 'G-single-process', id: 'rw-register: G-single-process', signature: 'rw-register: G-single-process', atNs: 4163323870, firstAtNs: 856890998, node: 'n1'
 link       kind: 'unlinked', faults: 4
-violation  kind: 'anomaly', checker: 'rw-register', anomaly: 'G-single-realtime', id: '0.2', signature: 'rw-register: G-single-process', atNs: 856890998, node: 'n1'
+violation  kind: 'anomaly', checker: 'rw-register', anomaly: 'G-single-realtime', id: 'rw-register: G-single-process, example 2', signature: 'rw-register: G-single-process', atNs: 856890998, node: 'n1'
 link       kind: 'fault', relation: 'cut-off', node: 'n1', atNs: 522000000, fault: { faultId: 0, name: 'partition', variant: 'isolate-leader' }
-violation  kind: 'anomaly', checker: 'rw-register', anomaly: 'G-nonadjacent-realtime', id: '0.1', signature: 'rw-register: G-single-process', atNs: 1814166483, node: 'n2'
+violation  kind: 'anomaly', checker: 'rw-register', anomaly: 'G-nonadjacent-realtime', id: 'rw-register: G-single-process, example 1', signature: 'rw-register: G-single-process', atNs: 1814166483, node: 'n2'
 link       kind: 'unlinked', faults: 2
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'G-single-process, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'rw-register: G-single-process', anomaly: 'G-single-process', link: 'unlinked' }, consequences: [ 'rw-register: G-single-process' ], atNs: 4163323870

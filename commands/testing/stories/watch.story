@@ -3,7 +3,7 @@ part       watch is invalid
 part       liveness is valid: operations went on after all faults were healed
 part       recovery is valid: change, watch succeeded after the last fault
 part       vacuity is valid: faults that had an effect: partition 4 of 4
-finding    kind: 'anomaly', cause: 'watch: lost', status: 'violation'
+finding    kind: 'anomaly', signature: 'watch: lost', checker: 'watch', status: 'violation', evidence: 'examples'
 fault      fault: 'partition', injected: 4, failed: 0, effective: 4, effects: { errors: 0, slowOperations: 44, leaderChanges: 5, termChanges: 10, memberChanges: 0, silentNodes: 0, dropped: 633 }
 exercised  failovers: 3, failoverEvidence: 'leader-reports', restarts: 0, expectedExits: 0, operations: { change: 127, watch: 154 }, nodes: { n1: 153, n2: 52, n3: 76 }, idleNodes: [], longestRecovery: { minMs: 0 }
 tried      partition; partition:isolate-leader; change (owed); watch (owed)
@@ -20,9 +20,9 @@ witness    checker: 'watch', anomaly: 'lost', key: '0', atNs: 3138308489
            fault 2: during
 symptom    signature: 'watch: lost', anomaly: 'lost', key: '0', node: 'n3', role: null, faultIds: [ 0, 1, 2 ], uncertain: 0, suspects: 2
 focus      atNs: 3138308489, node: 'n3', key: '0', values: [ '182', '89' ]
-violation  kind: 'anomaly', checker: 'watch', anomaly: 'lost', key: '0', id: '0.0', signature: 'watch: lost', atNs: 3138308489, firstAtNs: 1618342747, node: 'n3'
+violation  kind: 'anomaly', checker: 'watch', anomaly: 'lost', key: '0', id: 'watch: lost', signature: 'watch: lost', atNs: 3138308489, firstAtNs: 1618342747, node: 'n3'
 link       kind: 'unlinked', faults: 3
-violation  kind: 'anomaly', checker: 'watch', anomaly: 'lost', key: '2', id: '0.2', signature: 'watch: lost', atNs: 1618342747, node: 'n2'
+violation  kind: 'anomaly', checker: 'watch', anomaly: 'lost', key: '2', id: 'watch: lost, example 2', signature: 'watch: lost', atNs: 1618342747, node: 'n2'
 link       kind: 'fault', relation: 'cut-off', node: 'n2', atNs: 1445000000, fault: { faultId: 1, name: 'partition', variant: 'isolate-leader' }
 exposure   'cut-or-pause': 522000000
 bug        identity: { failure: 'wrong result' }, title: 'lost, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'watch: lost', anomaly: 'lost', link: 'unlinked' }, consequences: [ 'watch: lost' ], atNs: 3138308489

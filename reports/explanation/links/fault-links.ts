@@ -6,7 +6,7 @@ import type { TimedEvent } from '../../../core/run/timeline.ts';
 import { isEssential } from '../../../diagnosis/evidence/dependencies.ts';
 import { isString } from '../../../diagnosis/evidence/json.ts';
 import { type Scene, getEndNs } from '../../../diagnosis/scene.ts';
-import type { Evidence } from '../../../diagnosis/links/evidence.ts';
+import type { LocatedViolation } from '../../../diagnosis/links/located-violations.ts';
 
 /** When healing restarted the fault's targets; undefined if the fault did not keep them down until then. */
 export function getRestartNs(span: FaultSpan, { nemeses }: Scene): number | undefined {
@@ -26,7 +26,10 @@ function affects({ targets }: FaultSpan, nodes: readonly string[]): boolean {
 }
 
 /** `undelivered` has the messages that should have carried a missing value to another node. */
-export function linkFaults(evidence: Evidence, undelivered: readonly TimedEvent[]): FaultSpan[] {
+export function linkFaults(
+  evidence: LocatedViolation,
+  undelivered: readonly TimedEvent[],
+): FaultSpan[] {
   const blocking = listBegun(evidence).filter((span) =>
     undelivered.some(({ timeNs }) => isActiveWithin(span, timeNs, timeNs)),
   );
@@ -34,16 +37,16 @@ export function linkFaults(evidence: Evidence, undelivered: readonly TimedEvent[
   return [...blocking, ...(hasPeriod ? listFirstRestarts(evidence) : listLastRestarts(evidence))];
 }
 
-function listBegun({ scene, atNs }: Evidence): FaultSpan[] {
+function listBegun({ scene, atNs }: LocatedViolation): FaultSpan[] {
   return scene.faults.filter(({ begin }) => begin.timeNs <= atNs);
 }
 
-function listOperations({ kind, scene }: Evidence): Operation[] {
+function listOperations({ kind, scene }: LocatedViolation): Operation[] {
   return kind === 'result' ? scene.members.filter(isEssential).map(({ record }) => record) : [];
 }
 
 /** Lists the faults that were active on the nodes involved, or during an election, while things went wrong. */
-export function linkNearFaults(evidence: Evidence): FaultSpan[] {
+export function linkNearFaults(evidence: LocatedViolation): FaultSpan[] {
   const { kind, nodes, fromNs, atNs, scene } = evidence;
   const begun = listBegun(evidence);
   const operations = listOperations(evidence);
@@ -72,7 +75,7 @@ function findTakeover(faults: readonly FaultSpan[], operations: readonly Operati
     .slice(0, 1);
 }
 
-function listRestarts(evidence: Evidence): FaultSpan[] {
+function listRestarts(evidence: LocatedViolation): FaultSpan[] {
   return listBegun(evidence).filter(
     (span) =>
       getFaultAction(span, evidence.scene.nemeses) === 'stops' ||
@@ -81,7 +84,7 @@ function listRestarts(evidence: Evidence): FaultSpan[] {
 }
 
 /** The state of a node comes from its last restart. */
-export function listLastRestarts(evidence: Evidence): FaultSpan[] {
+export function listLastRestarts(evidence: LocatedViolation): FaultSpan[] {
   // Any process of the node may have logged a line without a time.
   if (evidence.finding?.kind === 'logged-failure' && evidence.atNs === Infinity) return [];
   const restarts = listRestarts(evidence);
@@ -91,7 +94,7 @@ export function listLastRestarts(evidence: Evidence): FaultSpan[] {
 }
 
 /** A restart loses what a node had only in memory, and any node with data may have held the state. */
-function listFirstRestarts(evidence: Evidence): FaultSpan[] {
+function listFirstRestarts(evidence: LocatedViolation): FaultSpan[] {
   const { scene, fromNs, atNs } = evidence;
   const restarts = listRestarts(evidence).filter((span) => isActiveWithin(span, fromNs, atNs));
   // Replicas keep their state in other roles.

@@ -9,7 +9,7 @@ import {
 import type { TimedEvent } from '../../../core/run/timeline.ts';
 import { formatSeconds } from '../explanation.ts';
 import { getEndNs } from '../../../diagnosis/scene.ts';
-import type { Evidence } from '../../../diagnosis/links/evidence.ts';
+import type { LocatedViolation } from '../../../diagnosis/links/located-violations.ts';
 import {
   type DamageEvent,
   type Incident,
@@ -141,7 +141,10 @@ export function linkAct({ nodes, call, atNs }: FaultAct, { incidents }: Recordin
 }
 
 /** The state of a node comes from its last restart. For a crash loop, that is the one before the loop. */
-export function linkLastRestarts({ nodes, atNs }: Evidence, recording: Recording): IncidentLink[] {
+export function linkLastRestarts(
+  { nodes, atNs }: LocatedViolation,
+  recording: Recording,
+): IncidentLink[] {
   return nodes.flatMap((node): IncidentLink | [] => {
     const process = recording.findProcess(node, atNs);
     if (process === undefined) return [];
@@ -206,7 +209,10 @@ function listFirstEnds(incidents: readonly Incident[]): Incident[] {
 
 const maxInherited = 3;
 
-export function linkCrash({ nodes: [node], atNs }: Evidence, recording: Recording): IncidentLink[] {
+export function linkCrash(
+  { nodes: [node], atNs }: LocatedViolation,
+  recording: Recording,
+): IncidentLink[] {
   const process = recording.findProcess(node, atNs);
   if (process === undefined) return [];
   const first = findFirstFailedStart(process, atNs, recording);
@@ -244,7 +250,7 @@ function linkProcess(process: Process, isStarting: boolean, recording: Recording
   return [...failed.slice(-maxFailedCalls), ...inherited.slice(-maxInherited)];
 }
 
-const periodReasons: Readonly<Record<Evidence['kind'], string>> = {
+const periodReasons: Readonly<Record<LocatedViolation['kind'], string>> = {
   result: 'the node served an operation of the violation',
   reports: 'it came after the last equal reports of these nodes',
   outage: 'it came during the faults with which the outage began',
@@ -253,7 +259,7 @@ const periodReasons: Readonly<Record<Evidence['kind'], string>> = {
 
 /** Links the first restart of each involved node while things went wrong, and the damage nearest to the symptom. */
 export function linkPeriod(
-  { kind, nodes, fromNs, atNs }: Evidence,
+  { kind, nodes, fromNs, atNs }: LocatedViolation,
   recording: Recording,
 ): IncidentLink[] {
   const incidents = recording.incidents.filter(

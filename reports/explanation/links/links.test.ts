@@ -2,11 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../../core/history/event.ts';
 import { historyOf } from '../../../core/history/history.ts';
 import type { Run } from '../../../core/run/run.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
+import { listAnomalies } from '../../../diagnosis/findings.ts';
 import { nemeses } from '../../../nemesis/index.ts';
 import { listCaveats } from '../../caveats.ts';
 import { findDebugMoment } from '../../debug-command.ts';
 import { parseTimeline } from '../../messages/timeline-log.ts';
 import { explain } from '../explain.ts';
+import { restoreEvidence } from '../../../commands/shared/readers/derive-evidence.ts';
 
 const toNs = (seconds: number): number => Math.round(1e9 * seconds);
 
@@ -28,7 +31,7 @@ function inject(fault: string, targets: string[], from: number, to: number): obj
 }
 
 function createRun(
-  verdict: object,
+  verdict: Pick<Verdict, 'checker' | 'details'>,
   script: readonly object[],
   timeline: string,
   more: object = {},
@@ -40,7 +43,7 @@ function createRun(
     history: historyOf(events),
     results: {
       valid: 'invalid',
-      verdict: { valid: 'invalid', summary: 'element 55 is missing', ...verdict },
+      verdict: restoreEvidence({ valid: 'invalid', summary: 'element 55 is missing', ...verdict }),
       ...more,
     },
     plan: { hasOpaqueNodes: true },
@@ -172,14 +175,17 @@ describe('the story of a lost value', () => {
     const findings = [
       {
         kind: 'crash',
-        cause: 'panic',
+        signature: 'panic',
+        checker: 'crashes',
+        evidence: { kind: 'statement' },
         status: 'violation',
         node: 'n2',
         atNs: 5e8,
         summary: 'n2 panicked',
       },
     ];
-    const run = createLoss('', [], 'n1', { findings });
+    const losses = listAnomalies(createLoss('').results.verdict);
+    const run = createLoss('', [], 'n1', { findings: [...losses, ...findings] });
     expect(explain(run)!.steps[0]!.text).toContain('n2 panicked');
     expect(findDebugMoment(run)).toBe('n2@0.499s');
   });

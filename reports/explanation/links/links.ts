@@ -8,7 +8,7 @@
 // needs, the story has that one, and leaves out those that were merely active near the violation.
 import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import type { FaultSpan } from '../../../core/faults/fault-spans.ts';
-import { findFollowedCause } from '../../../diagnosis/bugs/lead-with.ts';
+import { findFollowedCause } from '../../../diagnosis/bugs/subject.ts';
 import {
   type FaultAct,
   type FaultExperiment,
@@ -32,11 +32,7 @@ import {
 } from './incident-links.ts';
 import { type Incident, maxIncidentNs, resolutionNs } from '../../../diagnosis/links/incidents.ts';
 import { Recording } from '../../../diagnosis/links/recording.ts';
-import {
-  type LinkedViolation,
-  isCauseOf,
-  listLinkedViolations,
-} from '../../../diagnosis/links/violations.ts';
+import { type LinkedViolation, listLinkedViolations } from '../../../diagnosis/links/violations.ts';
 
 export interface Links {
   /** The violation with which the story begins. */
@@ -139,7 +135,7 @@ function findFollowed(
   { facts, results }: Scene,
 ): LinkedViolation | undefined {
   const cause = findFollowedCause(results, facts);
-  return cause && all.find((each) => isCauseOf(cause, each));
+  return cause && all.find((each) => each.id === cause.violation.id);
 }
 
 /**
@@ -148,7 +144,7 @@ function findFollowed(
  */
 function listDistinct(all: readonly LinkedViolation[]): LinkedViolation[] {
   const alike = Map.groupBy(all, ({ finding, scene, link }) => {
-    return `${finding?.cause ?? scene.part.checker}\n${isLinked(link) ? describeLink(link) : ''}`;
+    return `${finding?.signature ?? scene.part.checker}\n${isLinked(link) ? describeLink(link) : ''}`;
   });
   const kept = [...alike.values()].flatMap(
     (same) =>

@@ -1,5 +1,6 @@
 import { hasQuiescence } from '../../../core/cluster/cluster.ts';
 import { rngOf } from '../../../core/math/rng.ts';
+import { statements } from '../../../core/verdict/signatures.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { observe } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
@@ -85,7 +86,9 @@ async function findHiddenFailure(run: RunContext): Promise<Verdict | null> {
   const verdict = (await retryFailedOperations(context)) ?? (await checkForLostRequests(context));
   if (verdict !== null) return verdict;
   const summary = await findProbeFailure(context);
-  return summary === null ? null : { checker: 'recovery', valid: 'invalid', summary };
+  if (summary === null) return null;
+  const evidence = { kind: 'statement', wording: statements.failedProbe } as const;
+  return { checker: 'recovery', valid: 'invalid', summary, evidence };
 }
 
 async function findProbeFailure(run: RunContext): Promise<string | null> {

@@ -48,7 +48,7 @@ export function describeDeadlock(
   outageSummary: string,
 ): Omit<ObservedOutage, 'seen'> {
   const summary = `${node} ${text}; ${outageSummary}`;
-  return { node, cause: signatures.deadlock, summary, ...(lockHolder && { lockHolder }) };
+  return { node, signature: signatures.deadlock, summary, ...(lockHolder && { lockHolder }) };
 }
 
 /** Lists the gaps that the latest process of each node has met. */

@@ -72,7 +72,7 @@ async function describeOutage(
     atNs: context.recorder.nowNs(),
     seen: { ...seen, isDeadlock: deadlock !== undefined, gaps },
     ...(deadlock === undefined
-      ? { cause: signatures.stuckAfterDiskError, summary }
+      ? { signature: signatures.stuckAfterDiskError, summary }
       : describeDeadlock(deadlock, summary)),
     ...(stacks.length > 0 && { log: stacks }),
   };
@@ -81,10 +81,10 @@ async function describeOutage(
 function describeRefusal(node: NodeId, seen: OutageAfterDiskError): ObservedOutage {
   if (seen.wasRestarted) {
     const summary = `the cluster had not recovered by itself, so dtest restarted ${node}`;
-    return { node, seen, cause: signatures.restartAfterDiskError, summary };
+    return { node, seen, signature: signatures.restartAfterDiskError, summary };
   }
   const summary = `the cluster did not recover by itself after a ${seen.failedCall} on ${node}`;
-  return { node, seen, cause: signatures.stoppedAfterDiskError, summary };
+  return { node, seen, signature: signatures.stoppedAfterDiskError, summary };
 }
 
 /**

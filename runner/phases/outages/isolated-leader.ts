@@ -80,7 +80,7 @@ async function isolateLeader(context: RunContext): Promise<OutageReport | undefi
     const { stacks } = await collectEvidence(context, { isLasting: false });
     longWait?.outages.push({
       seen: { kind: 'outage', form: 'isolated-leader' },
-      cause: signatures.isolatedLeaderKept,
+      signature: signatures.isolatedLeaderKept,
       summary: `the cluster replaces a killed leader, but had no new one ${Math.round(elapsedMs / 1000)} s after ${leader} was cut off`,
       ...(stacks.length > 0 && { log: stacks }),
     });

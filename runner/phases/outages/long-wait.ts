@@ -127,7 +127,9 @@ export class RecoveryWait implements LongWait, Disposable {
 
   /** The outage has outlasted the restart too. It is reported as lasting, and need not be a doubt as well. */
   #withdrawDoubts(outages: readonly ObservedOutage[]): void {
-    for (const outage of outages.filter(({ cause }) => cause === signatures.stuckAfterDiskError))
+    for (const outage of outages.filter(
+      ({ signature }) => signature === signatures.stuckAfterDiskError,
+    ))
       this.outages.splice(this.outages.indexOf(outage), 1);
     this.#restarts = undefined;
   }

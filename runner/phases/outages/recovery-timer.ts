@@ -72,7 +72,7 @@ class MissingTime {
     const limit = isDeclared ? `, but \`recoveryTimeoutMs\` allows ${limitMs / 1000} s` : '';
     this.exceeded.set(this.#faultIndex, {
       seen: { kind: 'outage', form: 'late-recovery', scope, isSimulated, isDeclared, failedCall },
-      cause: isDeclared ? signatures.lateRecovery : signatures.longOutage,
+      signature: isDeclared ? signatures.lateRecovery : signatures.longOutage,
       summary: `the recovery took at least ${(this.#totalNs / 1e9).toFixed(1)} s${limit} (${what})`,
     });
   }

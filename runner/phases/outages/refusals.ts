@@ -10,7 +10,7 @@ import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../../core/his
 import { isError } from '../../../core/history/reason.ts';
 import type { ResponsesAfterDiskError } from '../../findings/observation.ts';
 import type { LongWait, RunContext } from '../../run-context.ts';
-import { classifyReason } from '../../../diagnosis/failure-kind.ts';
+import { classifyMessage } from '../../../diagnosis/failure-kind.ts';
 import { maxPromptNs } from '../node-service.ts';
 
 /** A request that was not served. */
@@ -69,7 +69,7 @@ export function listLastFailures(
     } else if (event.phase === 'invoke') {
       invokedNs.set(event.process, event.timeNs);
     } else if (lastFaultNs === undefined) {
-      if (isError(event)) usualErrors.add(classifyReason(event.error ?? ''));
+      if (isError(event)) usualErrors.add(classifyMessage(event.error ?? ''));
     } else if (event.timeNs >= sinceNs && nodes.includes(event.node ?? '')) {
       const durationNs = event.timeNs - (invokedNs.get(event.process) ?? event.timeNs);
       last.set(`${event.node} ${event.op}`, { event, durationNs });
@@ -78,7 +78,7 @@ export function listLastFailures(
   return [...last.values()].flatMap(({ event, durationNs }): FailedRequest | [] => {
     if (event.phase === 'invoke' || !isError(event)) return [];
     const { error = '', timeNs } = event;
-    const isUsual = usualErrors.has(classifyReason(error));
+    const isUsual = usualErrors.has(classifyMessage(error));
     return { durationNs, isRecent: timeNs > (lastFaultNs ?? 0), isUsual };
   });
 }

@@ -11,7 +11,6 @@ import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
 import { mayLoseNodes } from '../readiness.ts';
 import { quoteLogEnds } from '../start-monitor.ts';
-import { classifyReason } from '../../../diagnosis/failure-kind.ts';
 import { type OutageEvidence, collectEvidence, describeDeadlock } from './evidence.ts';
 
 /** How a healed cluster failed to serve. */
@@ -21,7 +20,7 @@ export interface OutageReport {
   readonly occasion?: OutageOccasion;
   readonly summary: string;
   /** Default: that of its scope. */
-  readonly cause?: string;
+  readonly signature?: string;
   /** False if too few attempts have failed to rule out chance. */
   readonly isPersistent?: boolean;
   /** Whether it was seen for the whole of the long wait. Default: whether that wait is over now. */
@@ -30,7 +29,7 @@ export interface OutageReport {
   readonly evidence?: OutageEvidence;
 }
 
-const causes = {
+const signaturesOfScopes = {
   cluster: signatures.clusterNotRecovered,
   node: signatures.nodeNotRecovered,
 };
@@ -49,7 +48,7 @@ export async function observeOutages(
   if (longWait?.wasCutShort === true) {
     const { scope, occasion = afterHealing, summary } = outage;
     const seen = { kind: 'outage', ...occasion, scope, wait: 'cut-short' } as const;
-    return [...ended, { seen, cause: causes[scope], summary }];
+    return [...ended, { seen, signature: signaturesOfScopes[scope], summary }];
   }
   if (await isDownAfterCrash(context)) return ended;
   const { isWaitOver = longWait?.isOver === true, isPersistent = true } = outage;
@@ -63,7 +62,7 @@ export function observeProtocolOutage(found: OutageReport | undefined): readonly
   if (found?.isPersistent !== true) return [];
   const { scope, summary } = found;
   const seen = { kind: 'outage', ...afterHealing, scope, wait: 'outlasted' } as const;
-  return [{ seen, cause: `recovery: ${classifyReason(summary)}`, summary }];
+  return [{ seen, signature: signatures.protocolNotServing, summary }];
 }
 
 async function examineOutage(
@@ -71,7 +70,7 @@ async function examineOutage(
   outage: OutageReport,
   isLasting: boolean,
 ): Promise<ObservedOutage> {
-  const { scope, occasion = afterHealing, summary, cause = causes[scope] } = outage;
+  const { scope, occasion = afterHealing, summary, signature = signaturesOfScopes[scope] } = outage;
   const { stacks, deadlock, gaps } =
     outage.evidence ?? (await collectEvidence(context, { isLasting }));
   const seen: ObservedOutage['seen'] = {
@@ -86,7 +85,7 @@ async function examineOutage(
   return {
     seen,
     ...(deadlock === undefined
-      ? { cause, summary: described.join('; ') }
+      ? { signature, summary: described.join('; ') }
       : describeDeadlock(deadlock, summary)),
     ...(stacks.length > 0 && { log: stacks }),
   };

@@ -148,7 +148,7 @@ async function readWithout(
     if (symptom === null) return undefined;
     const seconds = Math.round((context.longWait?.elapsedMs ?? 0) / 1000);
     return {
-      cause: signatures.lossOfOneNode,
+      signature: signatures.lossOfOneNode,
       summary: `${seconds} s after ${node.id} alone was stopped, the other nodes ${symptom}`,
       isWaitOver: context.longWait?.isOver === true,
       occasion: { form: 'after-stop', isFailoverUnclear: failover === 'unclear' } as const,

@@ -52,7 +52,7 @@ async function waitForUpdate(
   const outages = await observeOutages(context, {
     scope: 'cluster',
     occasion: { form: 'after-handover', hasServedAfterRestart: false },
-    cause: signatures.stalledQuorum,
+    signature: signatures.stalledQuorum,
     summary: `with ${outside.join(' and ')} cut off, ${quorum.join(' and ')} were running and connected, but acknowledged no update for ${seconds} s (the last error on ${error})`,
   });
   return outages.at(-1);

@@ -1,11 +1,7 @@
 import type { EvidenceTransaction } from '../../../core/verdict/evidence.ts';
 import { type History, type Operation, operationsOf } from '../../../core/history/history.ts';
 import type { Json } from '../../../core/json.ts';
-import type { Verdict } from '../../../core/verdict/verdict.ts';
-import {
-  getVerdictEvidence,
-  listCounterexamples,
-} from '../../../diagnosis/evidence/derive-evidence.ts';
+import { type Verdict, getEvidence, listCounterexamples } from '../../../core/verdict/verdict.ts';
 import { listViolations, selectViolation } from '../../../diagnosis/evidence/violations.ts';
 
 type ExcerptOperation = Omit<EvidenceTransaction, 'name'>;
@@ -28,7 +24,7 @@ function findEvidence(verdict: Verdict, history: History): readonly ExcerptOpera
   const [failure] = listCounterexamples(verdict);
   if (failure !== undefined) return failure.operations;
   const { summary } = selectViolation(verdict, listViolations(verdict));
-  const example = Object.values(getVerdictEvidence(verdict).groups ?? {})
+  const example = Object.values(getEvidence(verdict).groups ?? {})
     .flatMap(({ examples }) => examples)
     .find(({ words }) => words === summary);
   const transactions = example?.transactions ?? [];

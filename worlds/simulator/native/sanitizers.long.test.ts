@@ -20,7 +20,7 @@ const sources = join(import.meta.dirname, 'testing');
 function identifyReports(log: string): string[] {
   const system = { traits: createTraits(), readSourceLine: createSourceReader([sources]) };
   return findDetectorReports(splitLog(log)).map(
-    (report) => classifyReport(addSources(report, system)).cause,
+    (report) => classifyReport(addSources(report, system)).signature,
   );
 }
 

@@ -11,7 +11,8 @@ import type { JsonObject } from '../../../../core/json.ts';
 import type { Run } from '../../../../core/run/run.ts';
 import type { TimedEvent } from '../../../../core/run/timeline.ts';
 import { type Cause, describeCause } from '../../../../core/verdict/cause.ts';
-import type { RunFinding } from '../../../../core/verdict/finding.ts';
+import { readEvidence } from '../../readers/derive-evidence.ts';
+import type { JudgedObservation } from '../../../../core/verdict/finding.ts';
 import type { Verdict } from '../../../../core/verdict/verdict.ts';
 import { nemeses } from '../../../../nemesis/index.ts';
 import { findDebugMoment } from '../../../../reports/debug-command.ts';
@@ -21,11 +22,7 @@ import type { Records } from '../../../../diagnosis/scene.ts';
 import { describeCauseCall } from '../../../../reports/explanation/lead.ts';
 import { formatExplanation } from '../../../../reports/explanation/text.ts';
 import { parseTimeline } from '../../../../reports/messages/timeline-log.ts';
-import {
-  type JudgedVerdict,
-  listFindings,
-  summarizeFindings,
-} from '../../../../runner/findings/findings.ts';
+import { listFindings, summarizeFindings } from '../../../../runner/findings/findings.ts';
 import { listDiagnosis } from '../../../../runner/testing/tell-results.ts';
 import { findExposure } from '../../../../diagnosis/bugs/exposure.ts';
 import { findCauses } from '../../../../diagnosis/causes.ts';
@@ -143,24 +140,22 @@ function toFaultEvents({ timeNs, id = '', text, output = '{}' }: TimedEvent): ob
 
 function toVerdict({ timeNs: atNs, node, text: summary, output = '{}' }: TimedEvent): Verdict {
   const { crash, reports = [], ...fields } = JSON.parse(output) as JsonObject;
-  const finding = { status: 'violation', node, atNs, summary, ...fields } as RunFinding;
-  const { kind, cause, log = [] } = finding;
-  if (kind === 'outage') return summarize('liveness', finding, {});
-  if (kind === 'diverged-replicas')
-    return summarize('leader-reports', finding, {
-      reports,
-      witness: { atNs },
-    });
-  return summarize('crashes', finding, {
-    crashes: [
-      { node, atNs, summary, cause, log: [...log], signal: null, ...(crash as JsonObject) },
-    ],
-    witness: { anomaly: 'node crash', node, atNs },
+  const finding = {
+    status: 'violation',
+    node,
+    atNs,
+    summary,
+    ...fields,
+  } as JudgedObservation;
+  const summarize = (checker: string, evidence: JsonObject): Verdict =>
+    summarizeFindings(checker, [{ ...finding, evidence: readEvidence(evidence) }]) as Verdict;
+  if (finding.kind === 'outage') return summarize('liveness', {});
+  if (finding.kind === 'diverged-replicas')
+    return summarize('leader-reports', { kind: 'reports', reports, site: { atNs } });
+  const log = [...(finding.log ?? [])];
+  return summarize('crashes', {
+    kind: 'crashes',
+    crashes: [{ atNs, summary, lastMessage: finding.signature, log, ...(crash as JsonObject) }],
+    site: { anomaly: 'node crash', node, atNs },
   });
-}
-
-/** Creates the verdict of a finding as a results file has it, with its evidence only in `details`. */
-function summarize(checker: string, finding: RunFinding, details: JsonObject): JudgedVerdict {
-  const judged = summarizeFindings(checker, [finding], { kind: 'statement' }, details);
-  return structuredClone(judged as JudgedVerdict);
 }

@@ -11,7 +11,7 @@ cause  a node crashed: Assertion `file` failed, after the creation of /data/*.ss
 call   on n1 at 1.000 s, the creation of /data/000012.sst failed with ENOSPC
 debug  n1@0.999s
 
-violation  kind: 'crash', id: '0.summary', signature: 'a node crashed: Assertion `file` failed', atNs: 1000100000, node: 'n1'
+violation  kind: 'crash', id: 'a node crashed: Assertion `file` failed', signature: 'a node crashed: Assertion `file` failed', atNs: 1000100000, node: 'n1'
 link       kind: 'failed-call', verb: 'creation of', path: '/data/000012.sst', error: 'ENOSPC', pathPattern: '/data/*.sst', node: 'n1', atNs: 1000000000, fault: { faultId: 0, name: 'disk', variant: 'full' }
 exposure   restart: 1000100000, 'lost-writes': 1000000000
 bug        identity: { failure: 'a node crashed: Assertion `file` failed', file: '/data/*.sst' }, title: 'a node crashed: Assertion `file` failed, after the creation of /data/*.sst failed with ENOSPC', faultClasses: [ 'restart', 'lost-writes' ], atNs: 1000100000

@@ -9,7 +9,7 @@ n1 exited with code 139
 cause  a node crashed: flushing, after one or more faults
 debug  n1@1.899s
 
-violation  kind: 'crash', id: '0.summary', signature: 'a node crashed: flushing', atNs: 1900000000, node: 'n1'
+violation  kind: 'crash', id: 'a node crashed: flushing', signature: 'a node crashed: flushing', atNs: 1900000000, node: 'n1'
 link       kind: 'unlinked', faults: 1
 exposure   restart: 1500000000, 'lost-writes': 1500000000
 bug        identity: { failure: 'a node crashed: flushing' }, title: 'a node crashed: flushing, after one or more faults', faultClasses: [ 'restart', 'lost-writes' ], atNs: 1900000000

@@ -14,7 +14,7 @@ cause  a node crashed: log not found, after the write to /data/log failed with E
 call   on n1 at 1.000 s, the write to /data/log failed with ENOSPC
 debug  n1@0.999s
 
-violation  kind: 'crash', id: '0.summary', signature: 'a node crashed: log not found', atNs: 3120000000, node: 'n1'
+violation  kind: 'crash', id: 'a node crashed: log not found', signature: 'a node crashed: log not found', atNs: 3120000000, node: 'n1'
 link       kind: 'failed-call', verb: 'write to', path: '/data/log', error: 'ENOSPC', pathPattern: '/data/log', node: 'n1', atNs: 1000000000, fault: { faultId: 0, name: 'disk', variant: 'full' }
 exposure   restart: 1500000000, 'lost-writes': 1000000000
 bug        identity: { failure: 'a node crashed: log not found', file: '/data/log' }, title: 'a node crashed: log not found, after the write to /data/log failed with ENOSPC', faultClasses: [ 'restart', 'lost-writes' ], atNs: 3120000000

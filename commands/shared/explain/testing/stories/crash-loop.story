@@ -18,7 +18,7 @@ cause  a node crashed: bad record, after a power loss left zeros in place of uns
 call   on n1 at 1.000 s, the write of 4 bytes at 12 to /data/log was not durable when the power failed
 debug  n1@0.999s
 
-violation  kind: 'crash', id: '0.summary', signature: 'a node crashed: bad record', atNs: 3420000000, node: 'n1'
+violation  kind: 'crash', id: 'a node crashed: bad record', signature: 'a node crashed: bad record', atNs: 3420000000, node: 'n1'
 link       kind: 'damage', origin: 'power loss', form: 'zeros', path: '/data/log', pathPattern: '/data/log', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'power', variant: 'one' }
 exposure   restart: 1500000000, 'lost-writes': 1500000000
 bug        identity: { failure: 'a node crashed: bad record', file: '/data/log' }, title: 'a node crashed: bad record, after a power loss left zeros in place of unsynced bytes of /data/log', faultClasses: [ 'restart', 'lost-writes' ], atNs: 3420000000

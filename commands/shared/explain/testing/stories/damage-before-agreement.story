@@ -10,7 +10,7 @@ n1 and n2 have different states at index 9
 cause  replicas diverged, after one or more faults
 debug  n1@3.999s
 
-violation  kind: 'diverged-replicas', id: '0.summary', signature: 'replicas diverged', atNs: 4000000000, node: 'n1'
+violation  kind: 'diverged-replicas', id: 'replicas diverged', signature: 'replicas diverged', atNs: 4000000000, node: 'n1'
 link       kind: 'unlinked', faults: 1
 exposure   restart: 1000000000
 bug        identity: { failure: 'wrong result' }, title: 'replicas diverged, or another wrong result', isApproximate: true, faultClasses: [ 'restart' ], symptom: { failure: 'replicas diverged', link: 'unlinked' }, atNs: 4000000000

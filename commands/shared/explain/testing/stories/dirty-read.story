@@ -14,7 +14,7 @@ cause  dirty read, after the write to /data/log failed with ENOSPC
 call   on n1 at 1.001 s, the write to /data/log failed with ENOSPC
 debug  n1@1s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'dirty read', key: '7', id: '0.0', signature: 'linearizable register', atNs: 2004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'dirty read', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 2004000000, node: 'n1'
 link       kind: 'failed-call', verb: 'write to', path: '/data/log', error: 'ENOSPC', pathPattern: '/data/log', node: 'n1', atNs: 1001000000, fault: { faultId: 0, name: 'disk', variant: 'full' }
 exposure   'lost-writes': 1001000000
 bug        identity: { failure: 'linearizable register', anomaly: 'dirty read', after: 'failed-call', file: '/data/log', call: 'write to' }, title: 'dirty read, after the write to /data/log failed with ENOSPC', faultClasses: [ 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'dirty read', link: 'failed-call /data/log write to' }, atNs: 2004000000

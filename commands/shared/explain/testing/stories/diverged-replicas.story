@@ -8,7 +8,7 @@ The steps leave out 1 other fault, for which dtest found no connection to the vi
 
 cause  replicas diverged, after one or more faults
 
-violation  kind: 'diverged-replicas', id: '0.summary', signature: 'replicas diverged', atNs: 4000000000, node: 'n1'
+violation  kind: 'diverged-replicas', id: 'replicas diverged', signature: 'replicas diverged', atNs: 4000000000, node: 'n1'
 link       kind: 'unlinked', faults: 2
 exposure   'cut-or-pause': 600000000
 bug        identity: { failure: 'wrong result' }, title: 'replicas diverged, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'replicas diverged', link: 'unlinked' }, atNs: 4000000000

@@ -14,7 +14,7 @@ cause  stale read or lost write, after a node was restarted (kill fault)
 call   on n1 at 3.100 s, the creation of /data/table-2 failed with ENOSPC
 debug  n1@1s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 4004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 4004000000, node: 'n1'
 link       kind: 'fault', relation: 'restarted', node: 'n1', atNs: 2000000000, fault: { faultId: 0, name: 'kill', variant: 'one' }
 exposure   'lost-writes': 3100000000, restart: 2000000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'restart', 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'restarted' }, atNs: 4004000000

@@ -16,7 +16,7 @@ cause  stale read or lost write, after the write to /data/snap failed with ENOSP
 call   on n1 at 1.500 s, the write to /data/snap failed with ENOSPC
 debug  n1@1.499s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
 link       kind: 'failed-call', verb: 'write to', path: '/data/snap', error: 'ENOSPC', pathPattern: '/data/snap', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'disk', variant: 'full' }
 exposure   restart: 2000000000, 'lost-writes': 1500000000
 bug        identity: { failure: 'linearizable register', anomaly: 'lost write', after: 'failed-call', file: '/data/snap', call: 'write to' }, title: 'lost write, after the write to /data/snap failed with ENOSPC', faultClasses: [ 'restart', 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'failed-call /data/snap write to' }, atNs: 3004000000

@@ -17,7 +17,7 @@ cause  stale read or lost write, after a failed sync of /data/log lost its data
 call   on n1 at 1.002 s, the fsync of /data/log failed with EIO
 debug  n1@1.001s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
 link       kind: 'damage', origin: 'failed sync', form: 'zeros', path: '/data/log', pathPattern: '/data/log', node: 'n1', atNs: 2500000000, fault: { faultId: 2, name: 'power', variant: 'one' }, afterFailedCall: { kind: 'failed-call', verb: 'fsync of', path: '/data/log', error: 'EIO', pathPattern: '/data/log', node: 'n1', atNs: 1002000000, fault: { faultId: 0, name: 'disk', variant: 'sync-error' } }
 exposure   restart: 1500000000, 'lost-writes': 1002000000
 bug        identity: { failure: 'linearizable register', anomaly: 'lost write', after: 'failed sync', file: '/data/log', call: 'fsync of' }, title: 'lost write, after a failed sync of /data/log lost its data', faultClasses: [ 'restart', 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'failed sync /data/log fsync of' }, atNs: 3004000000

@@ -9,7 +9,7 @@ The violation occurred after another node took over (kill fault).
 
 cause  stale read or lost write, after another node took over (kill fault)
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n2'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n2'
 link       kind: 'fault', relation: 'failed-over', node: 'n1', atNs: 1010000000, fault: { faultId: 0, name: 'kill', variant: 'one' }
 exposure   restart: 1010000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'restart' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'failed-over' }, atNs: 3004000000

@@ -1,12 +1,12 @@
 not linearizable: key 7: stale read or lost write on n1: read → null began at 5.0000 s, but write 55 on n1 had been acknowledged 4 s before
 
    1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
-   2. 3.0000 s  partition fault: n3 (leader) cut off; n2 took over; healed at 4.000 s
+   2. 3.0000 s  partition fault: n3 (leader) cut off; n2 acknowledged a write; healed at 4.000 s
 ✗  3. 5.0000 s  process 1: read → null on n1, ok after 4 ms; cannot be linearized
 
 cause  stale read or lost write, after one or more faults
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 5004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 5004000000, node: 'n1'
 link       kind: 'unlinked', faults: 1
 exposure   'cut-or-pause': 3000000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'unlinked' }, atNs: 5004000000

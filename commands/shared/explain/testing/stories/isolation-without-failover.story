@@ -9,7 +9,7 @@ fault).
 
 cause  stale read or lost write, after a fault on the node that served the earlier operation (partition fault)
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n2'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n2'
 link       kind: 'fault', relation: 'source-disrupted', node: 'n1', atNs: 900000000, fault: { faultId: 0, name: 'partition', variant: 'one' }
 exposure   'cut-or-pause': 900000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'failed-over' }, atNs: 3004000000

@@ -11,7 +11,7 @@ Evidence: read → 55 on n2 saw that write at 6.0040 s.
 
 cause  stale read, after one or more faults
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '7', id: '0.0', signature: 'linearizable register', atNs: 4004000000, node: 'n2'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 4004000000, node: 'n2'
 link       kind: 'unlinked', faults: 1
 exposure   'cut-or-pause': 3000000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'linearizable register', anomaly: 'stale read', link: 'unlinked' }, atNs: 4004000000

@@ -13,7 +13,7 @@ The violation occurred after a node was restarted (kill fault).
 cause  stale read or lost write, after a node was restarted (kill fault)
 debug  n1@1s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 2004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 2004000000, node: 'n1'
 link       kind: 'fault', relation: 'restarted', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'kill', variant: 'one' }
 exposure   restart: 1500000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'restart' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'restarted' }, atNs: 2004000000

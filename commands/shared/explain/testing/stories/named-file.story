@@ -14,7 +14,7 @@ cause  a node crashed: /data/meta: too short, after a power loss dropped unsynce
 call   on n1 at 1.000 s, the write of 2 bytes at 0 to /data/meta was not durable when the power failed
 debug  n1@0.999s
 
-violation  kind: 'crash', id: '0.summary', signature: 'a node crashed: /data/meta: too short', atNs: 1720000000, node: 'n1'
+violation  kind: 'crash', id: 'a node crashed: /data/meta: too short', signature: 'a node crashed: /data/meta: too short', atNs: 1720000000, node: 'n1'
 link       kind: 'damage', origin: 'power loss', form: 'truncated', path: '/data/meta', pathPattern: '/data/meta', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'power', variant: 'one' }
 exposure   restart: 1500000000, 'lost-writes': 1500000000
 bug        identity: { failure: 'a node crashed: /data/meta: too short', file: '/data/meta' }, title: 'a node crashed: /data/meta: too short, after a power loss dropped unsynced bytes of /data/meta', faultClasses: [ 'restart', 'lost-writes' ], atNs: 1720000000

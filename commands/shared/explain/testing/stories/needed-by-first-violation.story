@@ -23,9 +23,9 @@ cause  stale read or lost write, after a node was restarted (kill fault)
 cause  a node crashed: too many clients, after one or more faults
 debug  n1@2s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '1.0', signature: 'linearizable register', atNs: 2004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 2004000000, node: 'n1'
 link       kind: 'fault', relation: 'restarted', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'kill', variant: 'one' }
-violation  kind: 'crash', id: '0.summary', signature: 'a node crashed: too many clients', atNs: 4000000000, node: 'n1'
+violation  kind: 'crash', id: 'a node crashed: too many clients', signature: 'a node crashed: too many clients', atNs: 4000000000, node: 'n1'
 link       kind: 'unlinked', faults: 1
 exposure   restart: 1500000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'restart' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'restarted' }, atNs: 2004000000

@@ -15,7 +15,7 @@ The steps leave out 1 other fault, for which dtest found no connection to the vi
 
 cause  stale read, at a node that was paused (pause fault)
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '7', id: '0.0', signature: 'linearizable register', atNs: 2005000000, node: 'n2'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 2005000000, node: 'n2'
 link       kind: 'fault', relation: 'paused', node: 'n2', atNs: 900000000, fault: { faultId: 0, name: 'pause', variant: 'one' }
 exposure   'cut-or-pause': 900000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'linearizable register', anomaly: 'stale read', link: 'paused' }, atNs: 2005000000

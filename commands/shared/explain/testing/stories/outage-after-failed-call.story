@@ -11,7 +11,7 @@ cause  no write succeeded after healing, after the write to /data/log failed wit
 call   on n1 at 1.000 s, the write to /data/log failed with ENOSPC
 debug  n1@0.999s
 
-violation  kind: 'outage', id: '0.summary', signature: 'no write succeeded after healing', atNs: 32000000000, node: 'n1'
+violation  kind: 'outage', id: 'no write succeeded after healing', signature: 'no write succeeded after healing', atNs: 32000000000, node: 'n1'
 link       kind: 'failed-call', verb: 'write to', path: '/data/log', error: 'ENOSPC', pathPattern: '/data/log', node: 'n1', atNs: 1000000000, fault: { faultId: 0, name: 'disk', variant: 'full' }
 exposure   'lost-writes': 1000000000
 bug        identity: { failure: 'outage' }, title: 'no write succeeded after healing, or another outage', isApproximate: true, faultClasses: [ 'lost-writes' ], symptom: { failure: 'no write succeeded after healing', link: 'failed-call /data/log write to' }, atNs: 32000000000

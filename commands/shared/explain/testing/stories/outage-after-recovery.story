@@ -8,7 +8,7 @@ no write succeeded in the 30 s after all faults were healed
 cause  no write succeeded after healing, after one or more faults
 debug  n1@4.003s
 
-violation  kind: 'outage', id: '0.summary', signature: 'no write succeeded after healing', atNs: 35000000000, node: 'n1'
+violation  kind: 'outage', id: 'no write succeeded after healing', signature: 'no write succeeded after healing', atNs: 35000000000, node: 'n1'
 link       kind: 'unlinked', faults: 1
 exposure   'lost-writes': 1000000000
 bug        identity: { failure: 'outage' }, title: 'no write succeeded after healing, or another outage', isApproximate: true, faultClasses: [ 'lost-writes' ], symptom: { failure: 'no write succeeded after healing', link: 'unlinked' }, atNs: 35000000000

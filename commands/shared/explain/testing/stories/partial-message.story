@@ -12,7 +12,7 @@ If the system exits like this by design, declare it with `expectedExits` in the 
 cause  a node crashed: SyntaxError: Unexpected end of JSON input, before any fault
 debug  n1@1.001s
 
-violation  kind: 'crash', id: '0.summary', signature: 'a node crashed: SyntaxError: Unexpected end of JSON input', atNs: 1002100000, node: 'n1'
+violation  kind: 'crash', id: 'a node crashed: SyntaxError: Unexpected end of JSON input', signature: 'a node crashed: SyntaxError: Unexpected end of JSON input', atNs: 1002100000, node: 'n1'
 link       kind: 'no-fault'
 exposure   restart: 1002100000
 bug        identity: { failure: 'a node crashed: SyntaxError: Unexpected end of JSON input' }, title: 'a node crashed: SyntaxError: Unexpected end of JSON input, before any fault', faultClasses: [ 'restart' ], atNs: 1002100000

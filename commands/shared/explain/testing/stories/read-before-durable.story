@@ -18,7 +18,7 @@ The value 55 was read, but its write was never acknowledged.
 cause  stale read or lost write, after a node was restarted (power fault)
 debug  n1@1.099s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
 link       kind: 'fault', relation: 'restarted', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'power', variant: 'after-sending' }
 exposure   restart: 1002000000, 'lost-writes': 1500000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'restart', 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'restarted' }, atNs: 3004000000

@@ -10,7 +10,7 @@ If the system exits like this by design, declare it with `expectedExits` in the 
 
 cause  a node crashed: lock file exists, after a node was restarted (kill fault)
 
-violation  kind: 'crash', id: '0.summary', signature: 'a node crashed: lock file exists', atNs: 2300000000, node: 'n1'
+violation  kind: 'crash', id: 'a node crashed: lock file exists', signature: 'a node crashed: lock file exists', atNs: 2300000000, node: 'n1'
 link       kind: 'fault', relation: 'restarted', node: 'n1', atNs: 1000000000, fault: { faultId: 0, name: 'kill', variant: 'one' }
 exposure   restart: 1000000000
 bug        identity: { failure: 'a node crashed: lock file exists' }, title: 'a node crashed: lock file exists, after a node was restarted (kill fault)', faultClasses: [ 'restart' ], atNs: 2300000000

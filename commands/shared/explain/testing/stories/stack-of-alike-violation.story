@@ -22,9 +22,9 @@ call   on n1 at 1.101 s, the write of 4 bytes at 4 to /data/log was not durable 
 call   on n1 at 1.001 s, the write of 4 bytes at 0 to /data/log was not durable when the power failed
 debug  n1@1.1s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '8', id: '0.0', signature: 'linearizable register', atNs: 2014000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '8', id: 'linearizable register', signature: 'linearizable register', atNs: 2014000000, node: 'n1'
 link       kind: 'damage', origin: 'power loss', form: 'truncated', path: '/data/log', pathPattern: '/data/log', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'power', variant: 'one' }
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'lost write', key: '7', id: '0.1', signature: 'linearizable register', atNs: 60004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'lost write', key: '7', id: 'linearizable register, example 1', signature: 'linearizable register', atNs: 60004000000, node: 'n1'
 link       kind: 'damage', origin: 'power loss', form: 'truncated', path: '/data/log', pathPattern: '/data/log', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'power', variant: 'one' }
 exposure   restart: 1500000000, 'lost-writes': 1500000000
 bug        identity: { failure: 'linearizable register', anomaly: 'lost write', after: 'power loss', file: '/data/log' }, title: 'lost write, after a power loss dropped unsynced bytes of /data/log', faultClasses: [ 'restart', 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'power loss /data/log' }, consequences: [ 'linearizable register' ], atNs: 2014000000

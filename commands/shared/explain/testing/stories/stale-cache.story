@@ -15,7 +15,7 @@ No fault had been active since 0.600 s.
 cause  stale read, after one or more faults
 debug  n1@1.1s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '7', id: '0.0', signature: 'linearizable register', atNs: 1104000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 1104000000, node: 'n1'
 link       kind: 'unlinked', faults: 2
 exposure   'lost-writes': 500000000, restart: 100000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read, or another wrong result', isApproximate: true, faultClasses: [ 'restart', 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'stale read', link: 'unlinked' }, atNs: 1104000000

@@ -8,7 +8,7 @@ The steps leave out 1 other fault, for which dtest found no connection to the vi
 
 cause  stale read or lost write, after one or more faults
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 5004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 5004000000, node: 'n1'
 link       kind: 'unlinked', faults: 2
 exposure   restart: 2500000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'restart' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'unlinked' }, atNs: 5004000000

@@ -15,7 +15,7 @@ The value 55 was written to /data/log on n1 at 1.001 s; /data/next on n1 at 2.00
 cause  stale read or lost write, after a node was restarted (power fault)
 debug  n1@1.999s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
 link       kind: 'fault', relation: 'restarted', node: 'n1', atNs: 2500000000, fault: { faultId: 0, name: 'power', variant: 'one' }
 exposure   restart: 2500000000, 'lost-writes': 2500000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'restart', 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'restarted' }, atNs: 3004000000

@@ -16,7 +16,7 @@ cause  stale read or lost write, after a power loss dropped unsynced bytes of /d
 call   on n1 at 1.001 s, the write of 9 bytes at 0 to /data/log was not durable when the power failed
 debug  n1@1s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
 link       kind: 'damage', origin: 'power loss', form: 'truncated', path: '/data/log', pathPattern: '/data/log', node: 'n1', atNs: 2500000000, fault: { faultId: 0, name: 'power', variant: 'one' }
 exposure   restart: 2500000000, 'lost-writes': 2500000000
 bug        identity: { failure: 'linearizable register', anomaly: 'lost write', after: 'power loss', file: '/data/log' }, title: 'lost write, after a power loss dropped unsynced bytes of /data/log', faultClasses: [ 'restart', 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'power loss /data/log' }, atNs: 3004000000

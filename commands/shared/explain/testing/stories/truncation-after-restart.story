@@ -18,7 +18,7 @@ cause  stale read or lost write, after the write to /data/log was cut short by a
 call   on n1 at 1.0005 s, the write to /data/log was cut short by a full disk
 debug  n1@0.999s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
 link       kind: 'failed-call', verb: 'write to', path: '/data/log', error: 'short', pathPattern: '/data/log', node: 'n1', atNs: 1000500000, fault: { faultId: 0, name: 'disk', variant: 'full' }
 exposure   restart: 2000000000, 'lost-writes': 1000500000
 bug        identity: { failure: 'linearizable register', anomaly: 'lost write', after: 'failed-call', file: '/data/log', call: 'write to' }, title: 'lost write, after the write to /data/log was cut short by a full disk', faultClasses: [ 'restart', 'lost-writes' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'failed-call /data/log write to' }, atNs: 3004000000

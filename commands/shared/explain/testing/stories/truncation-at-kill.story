@@ -15,7 +15,7 @@ cause  stale read or lost write, after a node was restarted (ambush fault)
 call   on n1 at 1.5004 s, the resizing of /data/state to 0 bytes removed the last copy of the value that dtest can find
 debug  n1@1s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
 link       kind: 'fault', relation: 'restarted', node: 'n1', atNs: 1500400000, fault: { faultId: 0, name: 'ambush', variant: 'kill' }
 exposure   restart: 1500400000, 'cut-or-pause': 1400000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [ 'restart', 'cut-or-pause' ], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'restarted' }, atNs: 3004000000

@@ -16,9 +16,9 @@ cause  stale read, before any fault
 cause  lost write, after a power loss dropped the unsynced file /data/log
 debug  n1@0.3s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '3', id: '0.0', signature: 'linearizable register', atNs: 304000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '3', id: 'linearizable register', signature: 'linearizable register', atNs: 304000000, node: 'n1'
 link       kind: 'no-fault'
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'lost write', key: '7', id: '0.1', signature: 'linearizable register', atNs: 7004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'lost write', key: '7', id: 'linearizable register, example 1', signature: 'linearizable register', atNs: 7004000000, node: 'n1'
 link       kind: 'damage', origin: 'power loss', form: 'missing', path: '/data/log', pathPattern: '/data/log', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'power', variant: 'one' }
 exposure   restart: 1500000000, 'lost-writes': 1500000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read, or another wrong result', isApproximate: true, faultClasses: [], symptom: { failure: 'linearizable register', anomaly: 'stale read', link: 'no-fault' }, consequences: [ 'linearizable register' ], atNs: 304000000

@@ -14,7 +14,7 @@ cause  a node crashed: partial record, after a power loss dropped unsynced bytes
 call   on n1 at 1.100 s, the write of 4 bytes at 4 to /data/b was not durable when the power failed
 debug  n1@1.099s
 
-violation  kind: 'crash', id: '0.summary', signature: 'a node crashed: partial record', atNs: 1720000000, node: 'n1'
+violation  kind: 'crash', id: 'a node crashed: partial record', signature: 'a node crashed: partial record', atNs: 1720000000, node: 'n1'
 link       kind: 'damage', origin: 'power loss', form: 'truncated', path: '/data/b', pathPattern: '/data/b', node: 'n1', atNs: 1500000000, fault: { faultId: 0, name: 'power', variant: 'one' }
 exposure   restart: 1500000000, 'lost-writes': 1500000000
 bug        identity: { failure: 'a node crashed: partial record', file: '/data/b' }, title: 'a node crashed: partial record, after a power loss dropped unsynced bytes of /data/b', faultClasses: [ 'restart', 'lost-writes' ], atNs: 1720000000

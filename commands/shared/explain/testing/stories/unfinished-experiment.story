@@ -17,7 +17,7 @@ Evidence: read → 55 on n2 saw that write at 3.0040 s.
 
 cause  stale read, at a node that was paused (pause fault)
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '7', id: '0.0', signature: 'linearizable register', atNs: 2005000000, node: 'n2'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 2005000000, node: 'n2'
 link       kind: 'fault', relation: 'paused', node: 'n2', atNs: 900000000, fault: { faultId: 0, name: 'pause', variant: 'one' }
 exposure   'cut-or-pause': 200000000
 bug        identity: { failure: 'wrong result' }, title: 'stale read, or another wrong result', isApproximate: true, faultClasses: [ 'cut-or-pause' ], symptom: { failure: 'linearizable register', anomaly: 'stale read', link: 'paused' }, atNs: 2005000000

@@ -12,7 +12,7 @@ cause  stale read or lost write, before any fault
 call   on n1 at 2.002 s, the resizing of /data/log to 0 bytes removed the last copy of the value that dtest can find
 debug  n1@3s
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: '0.0', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'stale read or lost write', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 3004000000, node: 'n1'
 link       kind: 'no-fault'
 exposure   {}
 bug        identity: { failure: 'wrong result' }, title: 'stale read or lost write, or another wrong result', isApproximate: true, faultClasses: [], symptom: { failure: 'linearizable register', anomaly: 'stale read or lost write', link: 'no-fault' }, atNs: 3004000000

@@ -18,7 +18,7 @@ No fault was injected in this run.
 
 cause  value never written, before any fault
 
-violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'value never written', key: '7', id: '0.0', signature: 'linearizable register', atNs: 1005000000, node: 'n1'
+violation  kind: 'anomaly', checker: 'linearizable', anomaly: 'value never written', key: '7', id: 'linearizable register', signature: 'linearizable register', atNs: 1005000000, node: 'n1'
 link       kind: 'no-fault'
 exposure   {}
 bug        identity: { failure: 'wrong result' }, title: 'value never written, or another wrong result', isApproximate: true, faultClasses: [], symptom: { failure: 'linearizable register', anomaly: 'value never written', link: 'no-fault' }, atNs: 1005000000

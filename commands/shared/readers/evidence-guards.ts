@@ -1,7 +1,6 @@
-/** Guards for the evidence in a verdict's details. */
+/** Guards for the evidence of a stored verdict. */
 
-import { anomalyNames } from '../../core/verdict/anomaly.ts';
-import type { RawExchange } from '../../core/history/event.ts';
+import { anomalyNames } from '../../../core/verdict/anomaly.ts';
 import type {
   EvidenceCrash,
   EvidenceException,
@@ -11,9 +10,9 @@ import type {
   Example,
   LinearizabilityFailure,
   TransactionCycle,
-} from '../../core/verdict/evidence.ts';
-import type { InvariantViolation } from '../../core/protocol/invariant.ts';
-import { type Json, isObject } from '../../core/json.ts';
+} from '../../../core/verdict/evidence.ts';
+import type { InvariantViolation } from '../../../core/protocol/invariant.ts';
+import type { Json } from '../../../core/json.ts';
 import {
   isFiniteNumber,
   isList,
@@ -23,18 +22,7 @@ import {
   objectOf,
   oneOf,
   optional,
-} from './json.ts';
-
-/** Reads the request and response of an event. An imported history may have anything in that field. */
-export function readRaw(value: unknown): RawExchange | undefined {
-  const { request, response, answeredBy } = isObject(value) ? value : {};
-  if (!isString(request)) return undefined;
-  return {
-    request,
-    ...(isString(response) && { response }),
-    ...(isString(answeredBy) && { answeredBy }),
-  };
-}
+} from '../../../diagnosis/evidence/json.ts';
 
 const isJson = (value: unknown): value is Json => value !== undefined;
 
@@ -118,7 +106,7 @@ export const isExample = objectOf<Omit<Example, 'proof' | 'node' | 'value' | 'le
 });
 
 export const isCrash = objectOf<EvidenceCrash>({
-  cause: isString,
+  lastMessage: isString,
   summary: isString,
   log: listOf(isString),
   atNs: optional(nullable(isFiniteNumber)),

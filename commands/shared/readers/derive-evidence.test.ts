@@ -1,21 +1,21 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { defineChecker } from '../../checkers/define-checker.ts';
-import { linearizable } from '../../checkers/linearizability/index.ts';
-import { createModel } from '../../checkers/models/index.ts';
-import { sequential } from '../../checkers/sequential.ts';
-import { sessions } from '../../checkers/sessions.ts';
-import { brief } from '../../checkers/testing/brief.ts';
-import { isolation } from '../../checkers/transactions/isolation.ts';
-import { listAppend } from '../../checkers/transactions/list-append.ts';
-import { uniqueIds } from '../../checkers/unique-ids.ts';
-import { historyOf } from '../../core/history/history.ts';
-import { addSecret, forgetSecrets, maskData } from '../../core/secrets/mask.ts';
-import type { Checker } from '../../core/verdict/checker.ts';
-import type { Evidence } from '../../core/verdict/evidence.ts';
-import { type Verdict, evidenceKey, findDecidingPart } from '../../core/verdict/verdict.ts';
-import { classifyFailure } from '../failure-kind.ts';
-import { getVerdictEvidence } from './derive-evidence.ts';
-import { listViolations, selectViolation } from './violations.ts';
+import { defineChecker } from '../../../checkers/define-checker.ts';
+import { linearizable } from '../../../checkers/linearizability/index.ts';
+import { createModel } from '../../../checkers/models/index.ts';
+import { sequential } from '../../../checkers/sequential.ts';
+import { sessions } from '../../../checkers/sessions.ts';
+import { brief } from '../../../checkers/testing/brief.ts';
+import { isolation } from '../../../checkers/transactions/isolation.ts';
+import { listAppend } from '../../../checkers/transactions/list-append.ts';
+import { uniqueIds } from '../../../checkers/unique-ids.ts';
+import { historyOf } from '../../../core/history/history.ts';
+import { addSecret, forgetSecrets, maskData } from '../../../core/secrets/mask.ts';
+import type { Checker } from '../../../core/verdict/checker.ts';
+import type { Evidence } from '../../../core/verdict/evidence.ts';
+import { type Verdict, findDecidingPart, getEvidence } from '../../../core/verdict/verdict.ts';
+import { getFailureSignature, listAnomalies } from '../../../diagnosis/findings.ts';
+import { restoreEvidence } from './derive-evidence.ts';
+import { listViolations, selectViolation } from '../../../diagnosis/evidence/violations.ts';
 
 const register = createModel('cas-register');
 const forgottenWrite = `
@@ -66,26 +66,34 @@ async function findFailure(checker: Checker, history: string): Promise<Verdict> 
 /** Describes all that diagnoses and reports take from the evidence. */
 function describeEvidence(verdict: Verdict): string {
   const all = listViolations(verdict);
-  return JSON.stringify([classifyFailure(verdict), all, selectViolation(verdict, all)]);
+  return JSON.stringify([
+    getFailureSignature(verdict),
+    listAnomalies(verdict)[0]?.atNs,
+    all,
+    selectViolation(verdict, all),
+  ]);
 }
 
 it.each(cases)('"%s" has the same evidence once it is stored', async (signature, kind, ...rest) => {
   const verdict = await findFailure(...rest);
-  expect(verdict[evidenceKey]?.kind).toBe(kind);
-  expect(classifyFailure(verdict)?.signature).toBe(signature);
-  const stored = JSON.parse(JSON.stringify(verdict)) as Verdict;
-  expect(getVerdictEvidence(stored).kind).toBe(kind);
-  expect(describeEvidence(stored)).toBe(describeEvidence(verdict));
+  expect(verdict.evidence?.kind).toBe(kind);
+  expect(getFailureSignature(verdict)).toBe(signature);
+  const ofFormat3 = JSON.parse(JSON.stringify(verdict)) as Verdict;
+  const { evidence: _, ...ofFormat2 } = ofFormat3;
+  for (const stored of [ofFormat3, ofFormat2].map(restoreEvidence)) {
+    expect(getEvidence(stored).kind).toBe(kind);
+    expect(describeEvidence(stored)).toBe(describeEvidence(verdict));
+  }
 });
 
 it.each(cases)('"%s" does not depend on the summary', async (_signature, _kind, ...rest) => {
   const verdict = await findFailure(...rest);
   const reworded = { ...verdict, summary: 'something else' };
-  expect(classifyFailure(reworded)?.signature).toBe(classifyFailure(verdict)?.signature);
+  expect(getFailureSignature(reworded)).toBe(getFailureSignature(verdict));
 });
 
 it('the evidence of a custom checker is its rule and its data', async () => {
-  expect(getVerdictEvidence(await findFailure(stock, sameId))).toMatchObject({
+  expect(getEvidence(await findFailure(stock, sameId))).toMatchObject({
     kind: 'custom',
     rule: 'negative stock',
     data: [-1],
