@@ -73,6 +73,21 @@ export const knownMistakes: readonly KnownMistake[] = [
     example: { kind: 'store', traits: [], bug: 'most-updates-fail' },
   },
   {
+    summary: 'a campaign passes although an operation only got status 500 in one of its runs',
+    removedBy: changes.situations,
+    kinds: ['false pass'],
+    bugs: ['update-always-fails'],
+    when: ({ isBugRare }) => isBugRare === true,
+    example: {
+      kind: 'store',
+      traits: [],
+      bug: 'update-always-fails',
+      command: 'campaign',
+      isBugRare: true,
+      seed: 2370,
+    },
+  },
+  {
     summary: '`run` tests only the first workload that a client supports',
     removedBy: changes.situations,
     kinds: ['hidden failure'],
@@ -146,6 +161,14 @@ export const knownMistakes: readonly KnownMistake[] = [
     example: { kind: 'service', traits: ['list-only', 'pages'], bug: 'lost-newest' },
   },
   {
+    summary: 'not every new object is read, so one on a later page may be lost',
+    removedBy: changes.services,
+    kinds: ['false pass'],
+    bugs: ['lost-newest'],
+    traits: [['pages']],
+    example: { kind: 'service', traits: ['pages'], bug: 'lost-newest', seed: 2386 },
+  },
+  {
     summary: 'no header is compared',
     removedBy: changes.services,
     kinds: passes,
@@ -204,6 +227,14 @@ export const knownMistakes: readonly KnownMistake[] = [
     kinds: ['false pass'],
     bugs: ['lost-update'],
     example: { kind: 'service', traits: ['list-only'], bug: 'lost-update', seed: 694 },
+  },
+  {
+    summary: 'a redirect after a creation keeps the races from finding a lost update',
+    removedBy: changes.races,
+    kinds: ['hidden failure'],
+    bugs: ['lost-update'],
+    traits: [['see-other', 'found']],
+    example: { kind: 'service', traits: ['see-other'], bug: 'lost-update', seed: 2886 },
   },
   {
     summary: 'two nodes on one database are never raced',
