@@ -187,13 +187,16 @@ async function executeOn(
 ): Promise<Result> {
   const row: Row = rows[name];
   const project = `project-${++projects}`;
-  const shared = join(directory, project);
+  // What a node writes into the project stays in its copy.
+  const outside = `${project}-shared`;
+  const shared = join(directory, outside);
   write(`${project}/package.json`, '{}');
   write(`${project}/dtest.system.mjs`, formatSystemFile(row, shared, moment));
   if (row.config) write(`${project}/dtest.config.json`, JSON.stringify(row.config));
-  for (const key of existingKeys) write(`${project}/rows/${key}`, `${key}\n`);
-  mkdirSync(join(shared, 'src'));
-  const running = execute(join(shared, 'src'), line, ...args);
+  for (const key of existingKeys) write(`${outside}/rows/${key}`, `${key}\n`);
+  const subdirectory = join(directory, project, 'src');
+  mkdirSync(subdirectory);
+  const running = execute(subdirectory, line, ...args);
   if (row.defect === 'interruption') await interrupt(running, join(shared, 'waiting'));
   const result = await running;
   for (const key of existingKeys)
