@@ -18,7 +18,8 @@ import { createWorkspace } from './testing/workspace.ts';
 const { directory, dtest, read, write } = createWorkspace({ hasReports: false });
 afterEach(() => vi.unstubAllEnvs());
 
-const marker = join(directory, 'under-load');
+/** It is outside the project, because a node writes to a copy of that. */
+const marker = join(createWorkspace().directory, 'under-load');
 const service = [process.execPath, join(import.meta.dirname, 'testing/switchable-service.ts')];
 
 /** Writes a system file whose service shows its mode from the given request on. `code` runs when the file is loaded, and may define `client`. */
