@@ -45,7 +45,7 @@ it('an explanation has the forced failover, even if the damage shows only after 
     },
   });
   const { story = [] } = explain({ history: results.execution.history, results }) ?? {};
-  expect(story).toContainEqual(expect.stringContaining('n1 took over'));
+  expect(story).toContainEqual(expect.stringContaining('n1 acknowledged a write'));
 });
 
 it('no other fault overlaps the isolation, and a kill still follows it', async () => {
