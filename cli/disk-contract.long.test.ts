@@ -32,7 +32,7 @@ for (const file of ['notes/thesis.txt', 'vendor/library.js']) utimesSync(file, n
 writeFileSync('started', '');
 let writes = 0;
 createServer(async (request, response) => {
-  const file = process.env.TMPDIR + '/' + encodeURIComponent(request.url);
+  const file = process.env.SHARED + '/' + encodeURIComponent(request.url);
   if (request.method !== 'PUT') return existsSync(file) ? response.end(readFileSync(file)) : response.writeHead(404).end();
   writeFileSync(file + process.pid, await text(request));
   if (!process.env.DROPS || ++writes < 10 || writes % 2 === 0) renameSync(file + process.pid, file);
@@ -97,7 +97,8 @@ function readTree(directory: string, tree: Record<string, string> = {}): Record<
 
 function start(line: string, drops: boolean) {
   const script = `dtest() { exec "$NODE" "$DTEST" "$@"; }; ${line}`;
-  const env = { NODE: process.execPath, DTEST: bin, TMPDIR: scratch, DROPS: drops ? '1' : '' };
+  const ofServer = { SHARED: scratch, DROPS: drops ? '1' : '' };
+  const env = { NODE: process.execPath, DTEST: bin, TMPDIR: scratch, ...ofServer };
   return execa('sh', ['-c', script], { cwd: project, env, all: true, reject: false });
 }
 
