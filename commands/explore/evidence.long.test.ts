@@ -29,6 +29,7 @@ async function run(
 ) {
   const system = defineSystem({
     name: 'echo',
+    cwd: store,
     roles: { web: { nodes: 1, command: echo, env: ({ port }) => ({ PORT: port }) } },
     ...fields,
   });

@@ -41,6 +41,7 @@ function createOptions(
   const directory = mkdtempSync(join(store, 'marks-'));
   const system = defineSystem({
     name: behavior,
+    cwd: store,
     command: [process.execPath, service],
     env: ({ id, port, dataDir, peers }) => ({
       BEHAVIOR: behavior,

@@ -36,6 +36,7 @@ interface Scenario extends RunOptions {
 function defineService({ definition, variables }: Scenario): SystemDefinition<unknown> {
   return defineSystem({
     name: 'life-cycle',
+    cwd: store,
     nodes: 2,
     command: ({ start }) => [process.execPath, service, start],
     env: (node) => {
