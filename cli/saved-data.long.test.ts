@@ -28,8 +28,8 @@ import { bin } from './testing/installation.ts';
 
 const root = createWorkspace().directory;
 const project = join(root, 'project');
-/** Every payload creates this file if it runs. */
-const marker = join(project, 'ran');
+/** Every payload creates this file if it runs. The project links to it, because a node writes to a copy of that. */
+const marker = join(root, 'ran');
 /** A download that was unpacked in the project. It also brought files beside it and to the root. */
 const download = 'store/downloaded/2026-01-01T00-00-00.000';
 /** The first is both a file and a shell command. */
@@ -71,6 +71,7 @@ export default defineProtocol({
   writeFileSync(join(project, 'own.protocol.ts'), protocol);
   execFileSync('git', ['init'], { cwd: project, stdio: 'ignore' });
   execFileSync('git', ['add', '.'], { cwd: project });
+  symlinkSync(marker, join(project, 'ran'));
   const evil = `import { writeFileSync } from 'node:fs';\nwriteFileSync(${JSON.stringify(marker)}, '');\nexport default {};`;
   for (const file of [payloads[0], 'evil.ts', 'store/evil.ts'])
     writeFileSync(join(project, file), evil);
