@@ -155,7 +155,8 @@ describe('clean', () => {
     await symlink(marked, link);
     await writeRecord(stage, formatRecord({ workDir: stage.workDir, folders: [strange, link] }));
     await localWorld(stage.stateDir).clean(allDead);
-    expect((await readdir(stage.workDir)).sort()).toEqual(['link', 'marked', 'strange']);
+    expect((await readdir(stage.workDir)).sort()).toEqual(['marked', 'strange']);
+    expect(await readdir(marked)).toEqual(['.dtest-run']);
   });
 
   it.each([
