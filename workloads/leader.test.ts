@@ -29,7 +29,7 @@ it.each<[string, (scene: Scene) => Claims, string, RegExp]>([
     'a deposed leader never steps down',
     ({ nowMs }) => (nowMs <= 1000 ? { n1: 1 } : { n1: 1, n2: 2 }),
     'invalid',
-    /2 nodes claimed to lead after all faults were healed/,
+    /^split brain: n1, n2 claimed to lead since 1\.1 s, and still 32 s after all faults were healed/,
   ],
   [
     'no leader is elected again',
@@ -38,7 +38,7 @@ it.each<[string, (scene: Scene) => Claims, string, RegExp]>([
     /no node claimed/,
   ],
 ])('checks an election in which %s', async (_, claim, expected, message) => {
-  const { verdict } = await runScript(
+  const { verdict, reason } = await runScript(
     {
       respond: () => ({ phase: 'ok', value: null }),
       inspect(id, scene) {
@@ -59,5 +59,5 @@ it.each<[string, (scene: Scene) => Claims, string, RegExp]>([
   );
   const election = verdict.parts!.find(({ checker }) => checker === 'leader-election')!;
   expect(election.valid).toBe(expected);
-  expect(election.summary).toMatch(message);
+  expect(expected === 'invalid' ? reason : election.summary).toMatch(message);
 });

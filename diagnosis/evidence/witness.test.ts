@@ -59,7 +59,7 @@ describe('the operations of a read at 4 s', () => {
       write(5, 'n1', 60, 'info'),
     ],
     [
-      'of a value that nobody wrote',
+      'of a value that no client wrote',
       'context at 1.5, context at 2, suspect at 3, culprit at 4',
       write(1, 'n1', 54),
       read(1.5, 'n2', 54),

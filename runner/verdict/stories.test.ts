@@ -95,7 +95,7 @@ it.for<Case>([
     { ...isolation, time: '12s' },
   ],
   [
-    'a leader that nobody replaces',
+    'a leader that no node replaces',
     'valid',
     () => createService((node) => (node === 'n1' ? undefined : rejected)),
     isolation,
